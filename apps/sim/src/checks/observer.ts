@@ -102,6 +102,11 @@ export class Observer implements Disposable {
     return this.#log.everyMs;
   }
 
+  /** Whether `/ready` of a running node succeeds. */
+  isReady(node: SimNode): boolean {
+    return this.#ready.has(node) && !node.isUnready;
+  }
+
   /** Whether a node has started, and has not been ready since. */
   get awaitsReady(): boolean {
     return this.#startedAtMs.size > 0;
@@ -128,7 +133,7 @@ export class Observer implements Disposable {
     const sample: Sample = {
       atMs: cluster.now,
       live: live.length,
-      ready: live.filter((node) => this.#ready.has(node) && !node.isUnready).length,
+      ready: live.filter((node) => this.isReady(node)).length,
       membersMin: least(members),
       membersMax: most(members),
       viewsEqual: this.#viewsEqual(members),

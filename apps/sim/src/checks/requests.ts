@@ -29,6 +29,22 @@ interface Members {
   readonly byComponent: ReadonlyMap<string, readonly SimNode[]>;
 }
 
+/** A component of a product because of which requests fail. */
+export interface Culprit {
+  readonly path: RequestPath;
+  readonly component: string;
+  /** Its ring, if too few instances of that answer. */
+  readonly ring?: KnownRing;
+  /** A ring entry that does not answer, or that keeps pods unready. */
+  readonly entry?: string;
+}
+
+interface NodeFacts {
+  /** When the fault ends that keeps a node from answering. */
+  readonly silentUntilMs: (node: SimNode) => number;
+  readonly isReady: (node: SimNode) => boolean;
+}
+
 interface Down {
   readonly topologyVersion: number;
   readonly ids: ReadonlySet<string>;
@@ -41,13 +57,16 @@ interface Down {
 export class Requests {
   readonly #cluster: SimCluster;
   readonly #silentUntilMs: (node: SimNode) => number;
+  readonly #isReady: NodeFacts['isReady'];
   readonly #reachability: Reachability;
   readonly #views = new RingViews();
   /** By the key of the ring. Each router has its own `Unreachable`, and gets a new one with each fault. */
   readonly #down = new WeakMap<Unreachable, Map<string, Down>>();
+  /** Those of the present sample, by path, ring and component. */
+  readonly #culprits = new Map<string, readonly Culprit[]>();
 
-  /** @param silentUntilMs when the fault ends that keeps a node from answering. */
-  constructor(cluster: SimCluster, silentUntilMs: (node: SimNode) => number) {
+  constructor(cluster: SimCluster, { silentUntilMs, isReady }: NodeFacts) {
+    this.#isReady = isReady;
     this.#cluster = cluster;
     this.#silentUntilMs = silentUntilMs;
     this.#reachability = new Reachability(cluster);
@@ -56,10 +75,27 @@ export class Requests {
   /** What fails now. Of several clusters, the worst counts. */
   judge(): Readonly<Record<RequestPath, Outage | undefined>> {
     this.#reachability.nextSample();
+    this.#culprits.clear();
     const clusters = clustersOf(this.#cluster.nodes);
     const on = (path: RequestPath): Outage | undefined =>
       worstOf(clusters.map((members) => this.#outage(path, members)));
     return { writes: on('writes'), queries: on('queries') };
+  }
+
+  /** All causes of what {@link judge} found last. Its result names only the worst. */
+  get culprits(): readonly Culprit[] {
+    return [...this.#culprits.values()].flat();
+  }
+
+  /** The entries of a product's main ring whose heartbeats have timed out, as the first live node sees it. */
+  staleEntries(nodes: readonly SimNode[]): readonly string[] {
+    const node = nodes.find(({ live, spec }) => live && runsProduct(spec));
+    const view = node?.spec.product && this.#views.of(node, node.spec.product.main);
+    if (view === undefined) return [];
+    const { inspection, unixMs } = view;
+    return inspection.instances
+      .filter((_, at) => !inspection.isFresh(at, unixMs))
+      .map(({ id }) => id);
   }
 
   /** The rings of a product, by the component that registers in each. */
@@ -86,9 +122,9 @@ export class Requests {
   #outage(path: RequestPath, members: Members): Outage | undefined {
     const component = ROUTERS[path].find((name) => members.byComponent.has(name));
     const deployed = members.byComponent.get(component ?? '') ?? members.all;
-    if (!deployed.some(({ live }) => live))
-      return { share: 1, reason: `no ${component ?? 'node'} is up` };
-    const outages = deployed.flatMap((router) => {
+    const endpoints = deployed.filter((node) => this.#isEndpoint(node, members));
+    if (!endpoints.some(({ live }) => live)) return this.#withoutRouter(path, component, deployed);
+    const outages = endpoints.flatMap((router) => {
       if (router.live) return [this.#routed(path, router, members)];
       const isWaitedFor = component !== undefined && this.#stillGetsRequests(router);
       return isWaitedFor ? [{ share: 1, reason: `${path} time out at ${router.name}` }] : [];
@@ -97,6 +133,41 @@ export class Requests {
     return (
       worst && { ...worst, share: sum(outages.map((one) => one?.share ?? 0)) / outages.length }
     );
+  }
+
+  /** Whether a node's Service, if it has one, lists it. A process with a metastore is unready without a Raft quorum. */
+  #isEndpoint(node: SimNode, { byComponent }: Members): boolean {
+    const { product } = node.spec;
+    if (product?.service === undefined) return true;
+    const raft = product.dependencies.find(
+      ({ component, voters }) => voters && product.components.includes(component),
+    );
+    if (!this.#isReady(node)) return false;
+    if (raft === undefined || !node.live) return true;
+    const voters = byComponent.get(raft.component) ?? [];
+    return this.#atDependency(raft, voters, this.#reachability.from(node)) === undefined;
+  }
+
+  #withoutRouter(
+    path: RequestPath,
+    component: string | undefined,
+    deployed: readonly SimNode[],
+  ): Outage {
+    if (component !== undefined) this.#blame({ path, component }, this.staleEntries(deployed));
+    const reason = deployed.some(({ live }) => live)
+      ? `the Service for ${path} has no ready pod`
+      : `no ${component ?? 'node'} is up`;
+    return { share: 1, reason };
+  }
+
+  /** The first router that fails stands for the others. */
+  #blame(culprit: Culprit, entries: Iterable<string> = []): void {
+    const key = [culprit.path, culprit.ring?.key, culprit.component].join();
+    if (!this.#culprits.has(key))
+      this.#culprits.set(key, [
+        culprit,
+        ...Array.from(entries, (entry) => ({ entry, ...culprit })),
+      ]);
   }
 
   #routed(path: RequestPath, router: SimNode, members: Members): Outage | undefined {
@@ -115,10 +186,22 @@ export class Requests {
     }
     const unreachable = this.#reachability.from(router);
     const worst = worstOf([
-      ...rings.map((ring) => this.#inRing(path, router, ring)),
-      ...others.map((other) =>
-        this.#atDependency(other, byComponent.get(other.component) ?? [], unreachable),
-      ),
+      ...rings.map((ring) => {
+        const outage = this.#inRing(path, router, ring);
+        const down = this.#down.get(unreachable)?.get(ring.key)?.ids;
+        if (outage && router.spec.product) this.#blame({ path, component: ring.name, ring }, down);
+        return outage;
+      }),
+      ...others.map((other) => {
+        const { component, voters } = other;
+        // An unready voter still votes.
+        const pods = (byComponent.get(component) ?? []).filter(
+          (node) => voters !== undefined || !node.spec.product?.service || this.#isReady(node),
+        );
+        const outage = this.#atDependency(other, pods, unreachable);
+        if (outage) this.#blame({ path, component });
+        return outage;
+      }),
     ]);
     const isUnserved = byComponent.size > 0 && rings.some(({ name }) => !byComponent.has(name));
     return (

@@ -27,7 +27,8 @@ export function reportHtml(report: Report): string {
   };
   return pageHtml(report.title, [
     headline(report, checks),
-    ...(report.warnings?.length ? [warningsHtml(report.warnings)] : []),
+    ...listHtml('What helps', report.remedies),
+    ...listHtml('Warnings, and what was not checked', report.warnings),
     ...(checks.length > 0 ? [checksHtml(checks)] : []),
     '<div class="pair">',
     timelineHtml(report, timeline),
@@ -71,9 +72,12 @@ function verdictOf(
   return ['warn', `${held}, with ${counted(warnings.length, 'warning')}`];
 }
 
-function warningsHtml(warnings: readonly string[]): string {
-  const rows = warnings.map((text) => `<li>${escapeHtml(text)}</li>`);
-  return `<section class="card"><h2>Warnings, and what was not checked</h2><ul class="warnings">${rows.join('')}</ul></section>`;
+function listHtml(title: string, texts: readonly string[] = []): readonly string[] {
+  if (texts.length === 0) return [];
+  const rows = texts.map((text) => `<li>${escapeHtml(text)}</li>`);
+  return [
+    `<section class="card"><h2>${title}</h2><ul class="warnings">${rows.join('')}</ul></section>`,
+  ];
 }
 
 function checksHtml(checks: readonly ReportCheck[]): string {

@@ -102,6 +102,8 @@ export interface Timeline {
 export interface Report extends Timeline {
   readonly title: string;
   readonly description: string;
+  /** What helps against the failed checks. */
+  readonly remedies?: readonly string[];
   /** What was not checked, and what is suspicious. */
   readonly warnings?: readonly string[];
   /** Facts under the headline. Default: the number of lanes, as nodes. */

@@ -49,6 +49,7 @@ export function runHtml(result: RunResult, command?: string): string {
     })),
     log: events.map(lineOf),
     droppedLines: result.droppedEvents - laterEvents.length,
+    remedies: (result.remedies ?? []).map(({ cause, fix }) => `${cause} ${fix}`),
     warnings: runWarnings(result),
     charts: chartsOf(result),
     ...(software && { facts: software.simulated }),

@@ -32,7 +32,7 @@ export function summaryText(result: RunResult, isVerbose = false): string {
 }
 
 function answerLines(result: RunResult): readonly string[] {
-  const { verdicts, findings, outages = {}, software } = result;
+  const { verdicts, findings, outages = {}, remedies = [], software } = result;
   const below = (periods: Partial<Periods>): readonly string[] =>
     periodLines(periods, MAX_PERIOD_LINES).map((line) => `         ${line}`);
   const told = verdicts.flatMap(({ text, periods = [] }) =>
@@ -46,16 +46,17 @@ function answerLines(result: RunResult): readonly string[] {
     return periods.length === 0 ? [] : [`outages of ${path} in the whole run:`, ...below(all)];
   });
   return [
-    ...verdicts.flatMap((verdict) => [
-      `${verdict.held ? 'ok    ' : 'FAILED'} ${verdict.text}  (${verdict.found})`,
-      ...below(verdict),
-    ]),
     ...(result.interrupted
       ? [`interrupted at ${seconds(findings.endMs)}: these results cover only that part of the run`]
       : []),
     verdicts.length === 0
       ? 'nothing was checked: the scenario has no assertions'
       : `${conclusion(result)}: ${verdicts.filter(({ held }) => held).length} of ${verdicts.length} assertions held${result.undecided?.length ? ', but see what the run cannot tell' : ''}`,
+    ...remedies.flatMap(({ cause, fix }) => [`cause  ${cause}`, `remedy ${fix}`]),
+    ...verdicts.flatMap((verdict) => [
+      `${verdict.held ? 'ok    ' : 'FAILED'} ${verdict.text}  (${verdict.found})`,
+      ...below(verdict),
+    ]),
     ...untold,
   ];
 }

@@ -51,6 +51,12 @@ export function gapsOf(scenario: ScenarioText, setups: readonly ProductSetup[]):
       has(STARTS) || faults.some(startsAgain) || asserts(/time to ready/),
     ],
     [
+      scenario.behind_service
+        ? 'the Service follows readiness within a second; a real one lags by the delay and period of its probe'
+        : 'unready pods get requests; behind a Kubernetes Service, set behind_service: true',
+      judges && (has(STARTS) || faults.some(startsAgain)),
+    ],
+    [
       'a process that exits is not restarted',
       has(/^(clock_skew|dns|break_dns)$/) || asserts(/start failures/),
     ],

@@ -52,6 +52,12 @@ export interface NodeResult {
   readonly history?: readonly NodeChange[];
 }
 
+/** A known cause of a failed assertion, and the setting or command that helps. */
+export interface Remedy {
+  readonly cause: string;
+  readonly fix: string;
+}
+
 /** The result of a run. The same scenario and seed give the same result. */
 export interface RunResult {
   readonly scenario: string;
@@ -63,6 +69,8 @@ export interface RunResult {
   readonly passed: boolean;
   readonly interrupted: boolean;
   readonly verdicts: readonly Verdict[];
+  /** What helps a product against its failed assertions. Absent if no cause is known. */
+  readonly remedies?: readonly Remedy[];
   /** What the run cannot tell, such as the outcome of a deploy that did not finish. It does not change {@link passed}. */
   readonly undecided?: readonly string[];
   /** When writes and queries failed, whatever the scenario asserts. Absent if the nodes have no rings. */

@@ -15,6 +15,7 @@ import { Checker } from './checker.ts';
 import { ScenarioCluster } from './cluster.ts';
 import { canOmitTokens } from './product/spare-tokens.ts';
 import { runProgramScenario } from './program/run.ts';
+import { Remedies } from './remedies.ts';
 import type { NodeChange, NodeResult, RunResult, RunScenarioOptions } from './result.ts';
 import type { Scenario } from './scenario.ts';
 import { softwareOf } from './software.ts';
@@ -52,6 +53,7 @@ class ScenarioRun implements AsyncDisposable {
   readonly #observer: Observer;
   readonly #requests: Requests | undefined;
   readonly #outages = new OutageLog();
+  readonly #remedies: Remedies;
   readonly #omitsTokens: boolean;
   readonly #countsRings: boolean;
   readonly #checker: Checker;
@@ -76,7 +78,11 @@ class ScenarioRun implements AsyncDisposable {
     });
     this.#countsRings = scenario.assertions.some((assertion) => needsViews(assertion.text));
     if (text.mode === 'full')
-      this.#requests = new Requests(this.#cluster, (node) => this.#faults.silentUntilMs(node));
+      this.#requests = new Requests(this.#cluster, {
+        silentUntilMs: (node) => this.#faults.silentUntilMs(node),
+        isReady: (node) => this.#observer.isReady(node),
+      });
+    this.#remedies = new Remedies(this.#cluster, text);
     this.#checker = new Checker(scenario.assertions, text);
     this.#workload = text.workload && this.#newWorkload(text.workload);
     this.#cluster.subscribe((event) => this.#remember(event));
@@ -110,7 +116,10 @@ class ScenarioRun implements AsyncDisposable {
       }
       this.#tellProgress();
     }
-    return this.#result(interrupted);
+    const result = this.#result(interrupted);
+    if (result.passed || interrupted) return result;
+    const remedies = this.#remedies.of(result, this.#requests?.staleEntries(cluster.nodes) ?? []);
+    return remedies.length > 0 ? { ...result, remedies } : result;
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -122,6 +131,7 @@ class ScenarioRun implements AsyncDisposable {
   #judge(): Sample['views'] {
     if (this.#requests === undefined) return undefined;
     const { writes, queries } = this.#requests.judge();
+    this.#remedies.see(this.#requests.culprits);
     const stage = {
       hadFault: this.#faults.lastChangeMs > 0,
       isForming: this.#observer.awaitsReady,

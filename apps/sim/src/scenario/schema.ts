@@ -63,6 +63,8 @@ export interface ScenarioText extends ProductKeys {
   readonly files?: readonly string[] | undefined;
   readonly hostnames?: readonly string[] | undefined;
   readonly allow_crashes?: boolean | undefined;
+  /** Whether only the ready pods of a product get requests. Default false. */
+  readonly behind_service?: boolean | undefined;
   readonly seed: number;
   readonly mode: 'full' | 'membership';
   readonly nodes: readonly NodeGroup[];
@@ -249,6 +251,9 @@ export const scenarioSchema: z.ZodType<ScenarioText, unknown> = z.strictObject({
     .boolean()
     .optional()
     .meta({ description: 'Restart a replica that crashes, instead of failing the run.' }),
+  behind_service: z.boolean().optional().meta({
+    description: 'Only the ready pods of a product get requests, as behind a Kubernetes Service.',
+  }),
   seed: z.int().min(0).default(1).meta({ description: 'Default 1. The flag --seed replaces it.' }),
   mode: mode.default('full').meta({ description: 'Full servers, or only membership gossip.' }),
   nodes: z

@@ -24,6 +24,10 @@ export function warnings(scenario: ScenarioText): readonly Problem[] {
     ...(scenario.assert.length === 0
       ? [{ path: ['assert'], message: 'there are no assertions, so a run checks nothing' }]
       : []),
+    ...(scenario.behind_service &&
+    scenario.nodes.every((group) => !blueprintOf(scenario, group).product)
+      ? [{ path: ['behind_service'], message: 'this has no effect without a product' }]
+      : []),
     ...(idle === undefined ? [] : [{ path: ['workload'], message: `nothing is written: ${idle}` }]),
   ];
 }

@@ -213,3 +213,71 @@ test('config_file takes manifests, and says that it ignores their flags', () => 
     expect.stringContaining('ml-sim init'),
   ]);
 });
+
+describe('ml-sim init on a single binary', () => {
+  const labels = { app: 'pyroscope' };
+  const service = (spec) => ({ kind: 'Service', spec: { selector: labels, ...spec } });
+  const PROBED = { readinessProbe: { httpGet: { path: '/ready' } } };
+  const single = (container, ...others) => {
+    const containers = [{ image: 'grafana/pyroscope:1.18.0', ...container }];
+    const spec = { replicas: 1, template: { metadata: { labels }, spec: { containers } } };
+    return init(rendered([{ kind: 'StatefulSet', metadata: { name: 'p' }, spec }, ...others]));
+  };
+
+  test.each([
+    ['a Service and a probe', PROBED, [service()], true],
+    ['a probe, in a list without Services', PROBED, [], true],
+    ['no probe', {}, [service()], undefined],
+    ['a Service of other pods', PROBED, [service({ selector: { app: 'x' } })], undefined],
+    [
+      'a Service that lists unready pods',
+      PROBED,
+      [service({ publishNotReadyAddresses: true })],
+      undefined,
+    ],
+  ])(
+    'tells whether only ready pods get requests, with %s',
+    async (_, container, others, expected) => {
+      expect(parse((await single(container, ...others)).out).behind_service).toBe(expected);
+    },
+  );
+
+  test("keeps the metastore's minimum ready time", async () => {
+    const args = ['-architecture.storage=v2', '-metastore.min-ready-duration=3s'];
+    const { out } = await single({ ...PROBED, image: 'grafana/pyroscope:2.0.6', args });
+    expect(parse(out).config.metastore).toEqual({ min_ready_duration: '3s' });
+    expect(inspectScenario('s', out, {}).warnings).toEqual([]);
+    expect(out).not.toContain('Not modelled');
+  });
+
+  test('gives 1.18.0 a store-gateway only with a bucket', async () => {
+    const check = async (args) =>
+      inspectScenario('s', `${(await single({ args })).out}  - store-gateway ring size == 1\n`, {});
+    expect((await check(['-storage.backend=s3'])).warnings).toEqual([]);
+    await expect(check([])).rejects.toThrow('no node registers in a ring "store-gateway"');
+    expect(inspectScenario('s', (await single({})).out, {}).warnings).toEqual([]);
+  });
+
+  const [map, secret] = [{ configMapRef: { name: 'v' } }, { secretRef: { name: 'v' } }];
+  test.each([
+    [{ envFrom: [map] }, 2],
+    [{ envFrom: [map, secret] }, 3],
+    [{ envFrom: [{ ...map, prefix: 'R' }] }, 4],
+    [{ envFrom: [map], env: [{ name: 'RF', value: '5' }] }, 5],
+    [{ env: [{ name: 'RF', valueFrom: { configMapKeyRef: { name: 'v', key: 'F' } } }] }, 4],
+  ])('reads the variables of %j', async (variables, factor) => {
+    const { out } = await single(
+      { args: ['-distributor.replication-factor=$(RF)'], ...variables },
+      { kind: 'ConfigMap', metadata: { name: 'v' }, data: { RF: '2', F: '4' } },
+      { kind: 'Secret', metadata: { name: 'v' }, data: { RF: btoa('3'), KEY: btoa('SECRET') } },
+    );
+    expect(out).toContain(`replication_factor: ${factor}`);
+    expect(out).not.toContain('SECRET');
+  });
+
+  test('names the sources of envFrom that it lacks', async () => {
+    expect((await single({ envFrom: [map, secret] })).err).toMatch(
+      /envFrom.*ConfigMap v, Secret v/,
+    );
+  });
+});

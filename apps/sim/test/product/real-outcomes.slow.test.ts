@@ -125,3 +125,49 @@ describe("Pyroscope's v2", () => {
     expect(outagesOf(result)).toEqual({ writes: [[near(0), near(19), 0.5]], queries: [] });
   });
 });
+
+describe('single binaries behind a Service', () => {
+  const outagesIn = async (yaml) =>
+    outagesOf(await expectVerdicts(`product: pyroscope\nduration: 5m\n${yaml}`, {}));
+  const restart = (storage) => `nodes: 1\nconfig: { architecture_storage: ${storage} }
+timeline: [{ at: 100s, stop: all, for: 1s }]`;
+
+  // The real times include the start of the process and the period of the kubelet's probe, which are not simulated.
+  test.each([
+    ['v1', 19, 1],
+    ['v2', 78, 31],
+  ])(
+    'a restart of %s fails requests for about %i s, and without a Service for %i s',
+    async (storage, realS, directS) => {
+      const lengths = async (more) =>
+        Object.values(await outagesIn(more + restart(storage)))
+          .flat()
+          .map(([from, to]) => to - from);
+      const aLittleShorter = expect.toSatisfy(
+        (seconds) => seconds <= realS && seconds >= realS - 3,
+      );
+      expect(await lengths('behind_service: true\n')).toEqual([aLittleShorter, aLittleShorter]);
+      expect((await lengths(''))[0]).toBe(directS);
+    },
+  );
+
+  test('a dead entry keeps restarted pods unready, and fails all writes until it is forgotten', async () => {
+    const { writes } = await outagesIn(`behind_service: true
+config: { distributor.replication-factor: 3 }
+nodes: [{ name: pod, count: 3 }]
+timeline:
+  - { at: ${at(0)}, kill: pod-2 }
+  - { at: ${at(70)}, kill: pod-0, for: 1s }
+  - { at: ${at(80)}, kill: pod-1, for: 1s }
+  - { at: ${at(200)}, forget: { instances: pod-2 } }`);
+    expect(writes.at(-1)).toEqual([near(80), near(215), 1]);
+  });
+
+  test('one without a Raft leader is unready, so writes fail too', async () => {
+    const { writes } = await outagesIn(`behind_service: true
+config: { architecture_storage: v2, metastore.raft.bootstrap_expect_peers: 3 }
+nodes: [{ name: pod, count: 3 }]
+timeline: [{ at: ${at(70)}, kill: [pod-1, pod-2], for: 30s }]`);
+    expect(writes).toEqual([[near(70), near(100), 1]]);
+  });
+});

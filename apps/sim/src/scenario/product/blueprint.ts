@@ -21,6 +21,7 @@ export interface Blueprint {
   readonly product: ProductName | undefined;
   readonly component: string | undefined;
   readonly tree: ConfigTree;
+  readonly isBehindService?: boolean | undefined;
 }
 
 type ProductBlueprint = Blueprint & { readonly product: ProductName };
@@ -48,7 +49,7 @@ export function blueprintOf(text: ScenarioText, group: Partial<NodeGroup>): Blue
   const software =
     product === 'ml-server'
       ? { product: undefined, component: undefined }
-      : { product, component: component ?? SINGLE_BINARY };
+      : { product, component: component ?? SINGLE_BINARY, isBehindService: text.behind_service };
   return { ...software, tree: config === undefined ? base : overlaid(base, config) };
 }
 
@@ -81,7 +82,12 @@ export function resolved(blueprint: Blueprint, groups: Groups): Resolved {
 /** The part of {@link resolved} that is about rings. @throws {ConfigError} */
 export function productSetupOf(blueprint: ProductBlueprint, groups: Groups): ProductSetup {
   const { product, component = SINGLE_BINARY } = blueprint;
-  return setupOf(PRODUCTS[product], component, settingsOf(blueprint, groups));
+  return setupOf(
+    PRODUCTS[product],
+    component,
+    settingsOf(blueprint, groups),
+    blueprint.isBehindService,
+  );
 }
 
 /** The paths that the setup depends on, apart from the rings in which no group registers. */
@@ -97,7 +103,7 @@ function settingsRead(blueprint: ProductBlueprint, groups: Groups): ReadonlySet<
     .filter(
       (ring) => ring.takesData || deployed.has(ring.component) || deployed.has(ring.host ?? ''),
     );
-  setupOf({ ...facts, rings: () => rings }, component, settings);
+  setupOf({ ...facts, rings: () => rings }, component, settings, blueprint.isBehindService);
   // The group's component replaces another target.
   if (tree['target'] === component) settings.read.add('target');
   else settings.read.delete('target');

@@ -43,12 +43,17 @@ export interface Workload {
   readonly labels: Readonly<Record<string, unknown>>;
   /** By name, without dashes. */
   readonly flags: ReadonlyMap<string, Placed>;
-  /** A variable whose value comes from elsewhere is `$NAME`. */
+  /** A variable whose value is not in the input is `$NAME`. */
   readonly env: Readonly<Record<string, string>>;
+  /** The objects in `envFrom` that the input lacks, such as `Secret keys`. */
+  readonly unreadEnv: readonly string[];
+  /** Whether a Service sends it requests only while it is ready. Undefined if it has a probe, and the input no Services. */
+  readonly isBehindService: boolean | undefined;
   /** Undefined if no ConfigMap or Secret is mounted there. @throws {SimUsageError} if the input lacks that object */
   readonly file: (path: Placed) => MountedFile | undefined;
 }
 
+const HOLDERS = { configMap: 'ConfigMap', secret: 'Secret' };
 const CONTROLLERS = ['Deployment', 'StatefulSet'];
 
 /** Whether a text seems to have workloads. */
@@ -119,19 +124,11 @@ function workloadOf(owner: Manifest, pod: Path, index: number, all: readonly Man
   const neighbours = all.filter(
     ({ namespace }) => namespace === owner.namespace || !namespace || !owner.namespace,
   );
-  const env: Record<string, string> = {};
-  const expanded = (value: unknown): string =>
-    textOf(value).replace(/\$\((\w+)\)/g, (whole, name) => env[name] ?? whole);
-  for (const variable of listOf(owner.at(...container, 'env'))) {
-    const name = textOf(valueAt(variable, ['name']));
-    env[name] = valueAt(variable, ['valueFrom'])
-      ? `$${name}`
-      : expanded(valueAt(variable, ['value']));
-  }
+  const { env, unreadEnv } = environmentOf(owner.at(...container), neighbours);
   const words = ['command', 'args'].flatMap((key) =>
     listOf(owner.at(...container, key)).flatMap((word, at) => {
       const { line } = owner.place(...container, key, at);
-      return wordsOf(expanded(word)).map((text) => ({ text, line }));
+      return wordsOf(expanded(word, env)).map((text) => ({ text, line }));
     }),
   );
   const ownerName = textOf(owner.at('metadata', 'generateName')).replace(/-$/, '');
@@ -147,12 +144,72 @@ function workloadOf(owner: Manifest, pod: Path, index: number, all: readonly Man
     },
     flags: flagsOf(words),
     env,
+    unreadEnv,
+    isBehindService: owner.at(...container, 'readinessProbe')
+      ? isSelected(owner.at(...pod, 'metadata', 'labels'), neighbours)
+      : false,
     file: (path) => {
       const mounts = listOf(owner.at(...container, 'volumeMounts'));
       const source = sourcesOf(path.text, mounts, listOf(owner.at(...pod, 'spec', 'volumes')));
       return fileOf(path, source, neighbours);
     },
   };
+}
+
+/** As the kubelet builds it: `envFrom` in its order, then `env`. */
+function environmentOf(
+  container: unknown,
+  all: readonly Manifest[],
+): Pick<Workload, 'env' | 'unreadEnv'> {
+  const env: Record<string, string> = Object.create(null);
+  const unreadEnv: string[] = [];
+  for (const entry of listOf(valueAt(container, ['envFrom']))) {
+    for (const { kind, name } of referencesIn(entry, 'Ref')) {
+      const holder = all.find((one) => one.kind === kind && one.name === name);
+      if (holder === undefined) unreadEnv.push(`${kind} ${name}`);
+      const prefix = textOf(valueAt(entry, ['prefix']));
+      for (const key of ['data', 'stringData'].flatMap((field) =>
+        Object.keys(holder?.at(field) ?? {}),
+      ))
+        env[prefix + key] = contentOf({ kind, name, key }, all)?.text ?? '';
+    }
+  }
+  for (const variable of listOf(valueAt(container, ['env']))) {
+    const name = textOf(valueAt(variable, ['name']));
+    const from = valueAt(variable, ['valueFrom']);
+    const [source] = referencesIn(from, 'KeyRef');
+    env[name] = from
+      ? ((source && contentOf(source, all)?.text) ?? `$${name}`)
+      : expanded(valueAt(variable, ['value']), env);
+  }
+  return { env, unreadEnv };
+}
+
+function referencesIn(block: unknown, suffix: 'Ref' | 'KeyRef'): readonly Source[] {
+  return Object.entries(HOLDERS).flatMap(([field, kind]) => {
+    const reference = valueAt(block, [field + suffix]);
+    return isRecord(reference)
+      ? [{ kind, name: textOf(reference['name']), key: textOf(reference['key']) }]
+      : [];
+  });
+}
+
+function expanded(value: unknown, env: Workload['env']): string {
+  return textOf(value).replace(/\$\((\w+)\)/g, (whole, name) => env[name] ?? whole);
+}
+
+/** Whether a Service that drops unready pods selects these labels. Undefined if there are no Services. */
+function isSelected(labels: unknown, all: readonly Manifest[]): boolean | undefined {
+  const services = all.filter(({ kind }) => kind === 'Service');
+  if (services.length === 0) return undefined;
+  return services.some(({ at }) => {
+    const selector = Object.entries(at('spec', 'selector') ?? {});
+    return (
+      at('spec', 'publishNotReadyAddresses') !== true &&
+      selector.length > 0 &&
+      selector.every(([key, value]) => valueAt(labels, [key]) === value)
+    );
+  });
 }
 
 /** With an autoscaler, a chart leaves the number out. */
@@ -185,7 +242,7 @@ function flagsOf(words: readonly Placed[]): ReadonlyMap<string, Placed> {
   );
 }
 
-/** An object that may hold a mounted file, and the key of the file in it. */
+/** An object that may hold a mounted file or a variable, and its key there. */
 interface Source {
   readonly kind: string;
   readonly name: string;
@@ -212,7 +269,7 @@ function sourcesOf(
   const inVolume = posix.join(mount.subPath, mount.rest);
   const volume = volumes.find((one) => valueAt(one, ['name']) === mount.name);
   return [volume, ...listOf(valueAt(volume, ['projected', 'sources']))].flatMap((one) =>
-    Object.entries({ configMap: 'ConfigMap', secret: 'Secret' }).flatMap(([field, kind]) => {
+    Object.entries(HOLDERS).flatMap(([field, kind]) => {
       const source = valueAt(one, [field]);
       if (!isRecord(source)) return [];
       const item = listOf(source['items']).find((each) => valueAt(each, ['path']) === inVolume);
@@ -227,21 +284,23 @@ function fileOf(
   sources: readonly Source[],
   all: readonly Manifest[],
 ): MountedFile | undefined {
-  for (const { kind, name, key } of sources) {
-    const holder = all.find((one) => one.kind === kind && one.name === name);
-    const field = ['stringData', 'data'].find((one) => holder?.at(one, key) !== undefined);
-    if (holder === undefined || field === undefined) continue;
-    const content = textOf(holder.at(field, key));
-    const { line, isLiteral } = holder.place(field, key);
-    if (kind === 'ConfigMap' || field === 'stringData')
-      return { name: key, text: content, line, isLiteral };
-    return { name: key, text: Buffer.from(content, 'base64').toString(), line, isLiteral: false };
-  }
+  const [file] = sources.flatMap((source) => contentOf(source, all) ?? []);
   const [first] = sources;
-  if (first === undefined) return undefined;
+  if (file !== undefined || first === undefined) return file;
   throw new SimUsageError(
     `line ${path.line}: the manifests lack ${JSON.stringify(first.key)} of the ${first.kind} ${JSON.stringify(first.name)}, which this container reads: add that object, as with kubectl get deployments,statefulsets,${first.kind.toLowerCase()}s -o yaml`,
   );
+}
+
+function contentOf({ kind, name, key }: Source, all: readonly Manifest[]): MountedFile | undefined {
+  const holder = all.find((one) => one.kind === kind && one.name === name);
+  const field = ['stringData', 'data'].find((one) => holder?.at(one, key) !== undefined);
+  if (holder === undefined || field === undefined) return undefined;
+  const content = textOf(holder.at(field, key));
+  const { line, isLiteral } = holder.place(field, key);
+  if (kind === 'ConfigMap' || field === 'stringData')
+    return { name: key, text: content, line, isLiteral };
+  return { name: key, text: Buffer.from(content, 'base64').toString(), line, isLiteral: false };
 }
 
 function listOf(value: unknown): readonly unknown[] {

@@ -2,6 +2,7 @@ import { isRecord } from '@ml/runtime';
 import {
   type Found,
   lifecycleOf,
+  METASTORE_MIN_READY,
   type Place,
   PRODUCTS,
   type ProductName,
@@ -42,6 +43,7 @@ function flagsOf(product: ProductName): ReadonlyMap<string, string> {
   const settings = new RecordingSettings({});
   for (const { facts } of productOf(PRODUCTS[product], [settings]).rings)
     lifecycleOf(facts, settings);
+  settings.find(METASTORE_MIN_READY);
   yamlPathsByFlag.set(product, settings.asked);
   return settings.asked;
 }

@@ -15,6 +15,7 @@ const SERVER_KEYS: readonly string[] = [
   'workload',
   'product',
   'config_file',
+  'behind_service',
 ];
 const PROGRAM_KEYS: readonly string[] = [
   'args',

@@ -26,6 +26,8 @@ export interface Deployment {
   readonly product: ProductName;
   readonly settings: FlatSettings;
   readonly pods: readonly Pod[];
+  /** Whether only ready pods get requests. */
+  readonly isBehindService?: boolean | undefined;
   /** What was assumed, a sentence for each. */
   readonly notes: readonly string[];
   /** What can make the scenario's answer wrong. */
@@ -116,7 +118,12 @@ function ownerZones(
 }
 
 /** The settings of a deployment without those that change nothing for its pods, such as defaults. @throws {ConfigError} */
-export function essentialSettings({ product, settings, pods }: Deployment): ConfigTree {
+export function essentialSettings({
+  product,
+  settings,
+  pods,
+  isBehindService,
+}: Deployment): ConfigTree {
   const groups = [...new Set(pods.map(({ component }) => component))].map((component) => ({
     component,
   }));
@@ -124,7 +131,10 @@ export function essentialSettings({ product, settings, pods }: Deployment): Conf
     resolved({ product, component: groups[0]?.component, tree }, groups).config.memberlist;
   const ringsOf = (tree: ConfigTree): unknown =>
     groups.map(({ component }) => {
-      const { rings: _, ...used } = productSetupOf({ product, component, tree }, groups);
+      const { rings: _, ...used } = productSetupOf(
+        { product, component, tree, isBehindService },
+        groups,
+      );
       return used;
     });
   const kept = new Map(Object.entries(settings).filter(([path]) => path !== 'target'));

@@ -1,10 +1,12 @@
 import {
   gossipSettingsOf,
   lifecyclePlace,
+  METASTORE_MIN_READY,
   PRODUCTS,
   type Product,
   type ProductName,
   productOf,
+  STORAGE_BACKEND,
 } from '@ml/server/internal';
 import { SimUsageError } from '../../errors.ts';
 import { LIMITS } from '../../scenario/limits.ts';
@@ -63,13 +65,13 @@ export function renderedDeployment(
   const zones = new Set(parts.map((part) => zoneOf(whole, part)).filter(Boolean));
   // Without zone awareness, Mimir's chart still names one zone for all.
   const hasZones = zones.size > 1 || whole.rings[0]?.zones.value === true;
-  const listed = (text: string, names: readonly (string | undefined)[]): readonly string[] =>
-    names.length === 0
-      ? []
-      : [`${text}: ${[...new Set(names)].join(', ').replace(/[^\w ,.-]/g, '?')}.`];
+  const entrances = parts.filter(({ components }) => components.includes('distributor'));
+  const isBehindService = entrances.some(({ workload }) => workload.isBehindService !== false);
+  const ofService = isBehindService ? readinessSettings(parts) : {};
   return {
     product,
-    settings: { ...defaultsOfVersion(whole, data), ...common },
+    isBehindService,
+    settings: { ...defaultsOfVersion(whole, data), ...ofService, ...common },
     pods: parts.flatMap((part) => {
       const { workload, component } = part;
       const pod: Pod = {
@@ -100,12 +102,36 @@ export function renderedDeployment(
           .filter(({ config }) => !config.file && config.flags.has('config.file'))
           .map(({ component }) => component),
       ),
+      ...listed(
+        'The manifests have no Services, so one is assumed in front of',
+        entrances
+          .filter(({ workload }) => workload.isBehindService === undefined)
+          .map(({ workload }) => workload.name),
+      ),
     ],
-    warnings: unmodelledNote(
-      product,
-      parts.map(({ config }) => config),
-    ),
+    warnings: [
+      ...listed(
+        'The manifests lack these sources of envFrom, so their variables count as unset',
+        parts.flatMap(({ workload }) => workload.unreadEnv),
+      ),
+      ...unmodelledNote(
+        product,
+        parts.map(({ config }) => ({ ...config, settings: { ...config.settings, ...ofService } })),
+      ),
+    ],
   };
+}
+
+function listed(text: string, names: readonly (string | undefined)[]): readonly string[] {
+  if (names.length === 0) return [];
+  return [`${text}: ${[...new Set(names)].join(', ').replace(/[^\w ,.-]/g, '?')}.`];
+}
+
+/** What the simulation reads only behind a Service. */
+function readinessSettings(parts: readonly Part[]): FlatSettings {
+  const metastore = parts.find(({ components }) => components.includes('metastore'));
+  const ms = metastore?.config.source.durationMs(METASTORE_MIN_READY);
+  return ms === undefined ? {} : { [METASTORE_MIN_READY.yaml]: `${ms / 1000}s` };
 }
 
 function configOf(
@@ -196,8 +222,13 @@ function zoneOf({ rings }: Product, { workload, config, components }: Part): str
   );
 }
 
-/** Unless it is told otherwise, Pyroscope 2 writes to segment writers. Only the image shows the version. */
+/** Unless it is told otherwise, Pyroscope 2 writes to segment writers, and up to 1.18 it has no bucket. Only the image shows the version. */
 function defaultsOfVersion({ facts, rings }: Product, data: readonly Part[]): FlatSettings {
+  const lacksBucket = ({ workload, config }: Part): boolean =>
+    /:v?1\.(\d|1[0-8])\./.test(workload.image) &&
+    (config.file !== undefined || !config.flags.has('config.file')) &&
+    config.source.below(STORAGE_BACKEND).size === 0;
+  if (facts.name === 'pyroscope' && data.every(lacksBucket)) return { [STORAGE_BACKEND.yaml]: '' };
   const open = rings.filter((ring) => ring.facts.takesData);
   const isNew = data.some(
     ({ workload, components }) =>

@@ -1,5 +1,6 @@
 import { stringify } from 'yaml';
 import { durationText } from '../../format.ts';
+import { sum } from '../../mean.ts';
 import type { ConfigTree } from '../../scenario/config-tree.ts';
 import { productSetupOf } from '../../scenario/product/blueprint.ts';
 import { type ProductSetup, SINGLE_BINARY } from '../../world/product/setup.ts';
@@ -30,7 +31,7 @@ interface Group {
 
 /** A scenario of a deployment, with a rollout, a lost zone and a partition. @throws {ConfigError} */
 export function scenarioText(deployment: Deployment): string {
-  const { product, pods, notes, warnings = [] } = deployment;
+  const { product, pods, notes, warnings = [], isBehindService } = deployment;
   const { [ZONE_ROUTING]: zoneRouting, ...settings } = deployment.settings;
   const tree = essentialSettings({ ...deployment, settings });
   const known = zonesOf(pods);
@@ -39,7 +40,10 @@ export function scenarioText(deployment: Deployment): string {
     return treeOf(product, own);
   };
   const setupOf = (pod: Pick<Group, 'component' | 'workload'>): ProductSetup =>
-    productSetupOf({ product, component: pod.component, tree: overlaid(tree, ownTree(pod)) }, pods);
+    productSetupOf(
+      { product, component: pod.component, tree: overlaid(tree, ownTree(pod)), isBehindService },
+      pods,
+    );
   const { rules } = setupOf(
     pods.find(({ component }) => component === 'distributor') ?? { component: 'distributor' },
   ).main;
@@ -72,6 +76,7 @@ export function scenarioText(deployment: Deployment): string {
     ...comments.map((comment) => `# ${comment}`),
     `description: ${setup?.title} goes through ${isAlone ? 'a rollout and an outage' : 'a rollout, an outage and a partition'}.`,
     `product: ${product}`,
+    ...(isBehindService ? ['# Only ready pods get requests.', 'behind_service: true'] : []),
     "# The product's own keys or flags. What is missing has the product's default.",
     stringify({ config: tree }).trimEnd(),
     'nodes:',
@@ -162,7 +167,7 @@ function waitsMs(setup: ProductSetup | undefined): number {
       one.observePeriodMs +
       one.minReadyMs * (one.drainsAfterLeaving ? 2 : 1),
   );
-  return Math.max(0, ...waits);
+  return setup?.service ? sum(waits) + setup.service.metastoreMs : Math.max(0, ...waits);
 }
 
 function faultLines(

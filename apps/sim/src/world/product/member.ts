@@ -94,10 +94,14 @@ export class ProductMember {
 
   /** Resolves when `/ready` succeeds, to false if the process stops before. A successful join is no condition. S-30 */
   async ready(): Promise<boolean> {
+    const { cluster, setup } = this.#options;
+    if (setup.service?.metastoreMs) await sleep(cluster.kv.runtime, setup.service.metastoreMs);
     while (!this.#stopping.signal.aborted) {
-      const answers = await Promise.all(this.#lifecyclers.map((one) => one.checkReady()));
+      const answers = await (setup.service
+        ? this.#checkInTurn()
+        : Promise.all(this.#lifecyclers.map((one) => one.checkReady())));
       if (answers.every(Boolean) && !this.lacksHealthyRing) return true;
-      await sleep(this.#options.cluster.kv.runtime, READINESS_PROBE_MS);
+      await sleep(cluster.kv.runtime, READINESS_PROBE_MS);
     }
     return false;
   }
@@ -125,6 +129,15 @@ export class ProductMember {
   /** Ends the start and the joins. */
   abort(): void {
     this.#stopping.abort();
+  }
+
+  /** `/ready` ends at the first component that is unready, and a minimum ready time starts with a check. So they add up. */
+  async #checkInTurn(): Promise<readonly boolean[]> {
+    const answers: boolean[] = [];
+    for (const lifecycler of this.#lifecyclers) {
+      if (answers.every(Boolean)) answers.push(await lifecycler.checkReady());
+    }
+    return answers;
   }
 
   async #start(): Promise<void> {

@@ -6,6 +6,7 @@ import {
   type Lifecycle,
   lifecycleOf,
   lifecyclePlace,
+  METASTORE_MIN_READY,
   type Product,
   type ProductFacts,
   type ProductRing,
@@ -28,6 +29,8 @@ export interface KnownRing {
   readonly key: string;
   readonly takesData: boolean;
   readonly rules: RingRules;
+  /** The YAML path of its replication factor, if a product lets that be set. */
+  readonly factorSetting?: string | undefined;
 }
 
 /** A ring in which a process registers. */
@@ -56,6 +59,8 @@ export interface ProductSetup {
   readonly rings: readonly KnownRing[];
   readonly memberships: readonly Membership[];
   readonly dependencies: readonly Dependency[];
+  /** Set if the process gets requests only while it is ready. `metastoreMs`: the minimum ready time of its metastore. */
+  readonly service: { readonly metastoreMs: number } | undefined;
   /** Settings that are in effect, and that the simulation lacks. */
   readonly unmodelled: readonly string[];
 }
@@ -91,6 +96,7 @@ export function setupOf(
   facts: ProductFacts,
   target: string,
   settings: ProductSettings,
+  isBehindService = false,
 ): ProductSetup {
   const product = productOf(facts, [settings]);
   const components = componentsOf(facts, target, settings);
@@ -100,6 +106,7 @@ export function setupOf(
     key: ring.key,
     takesData: ring.facts.takesData === true,
     rules: knownRules(product, ring),
+    factorSetting: ring.facts.places.factor?.yaml,
   });
   const own = gossiped.filter(({ facts: { component, host } }) =>
     components.some((name) => name === component || name === host),
@@ -116,8 +123,15 @@ export function setupOf(
       readyWith: gossiped.map(known).find(({ name }) => name === ring.facts.readyWith),
     })),
     dependencies: dependenciesOf(product),
+    service: isBehindService ? { metastoreMs: metastoreMsOf(components, settings) } : undefined,
     unmodelled: own.flatMap((ring) => unmodelledOf(ring, settings)),
   };
+}
+
+function metastoreMsOf(components: readonly string[], settings: ProductSettings): number {
+  return components.includes('metastore')
+    ? (settings.durationMs(METASTORE_MIN_READY) ?? 15_000)
+    : 0;
 }
 
 function dataRingOf({ rings, facts: { title } }: Product): ProductRing {

@@ -1,0 +1,97 @@
+import { expect, test } from 'vitest';
+import { parse, stringify } from 'yaml';
+import { readScenario, runScenario } from '../../src/index.ts';
+import { runHtml } from '../../src/report/run-html.ts';
+import { summaryText } from '../../src/report/summary.ts';
+
+const run = (scenario, set = []) =>
+  runScenario(
+    readScenario('s', stringify({ description: 'x', product: 'pyroscope', ...scenario }), { set }),
+  );
+
+/** Does what the printed remedies say, and nothing else. */
+function follow(scenario, text) {
+  const all = (pattern) => [...text.matchAll(pattern)].map(([, found]) => found);
+  const sole = all(/has one replica, ([\w-]+),/g);
+  const count = Number(all(/count: (\d+)/g)[0]);
+  const nodes = scenario.nodes.map((group) =>
+    sole.includes(group.name) ? { ...group, count, zones: ['a', 'b', 'c'] } : group,
+  );
+  const timeline = [
+    ...scenario.timeline,
+    ...all(/In the timeline: (.*)/g).map((one) => parse(one)),
+  ];
+  return run({ ...scenario, nodes, timeline }, all(/--set (\S+)/g));
+}
+
+const group = (component, count) => ({ name: component, component, count, zones: ['a', 'b', 'c'] });
+const v1 = [group('distributor', 2), group('querier', 2), group('ingester', 3)];
+const REPLICATED = { 'distributor.replication-factor': 3 };
+const LOST_ZONE = {
+  duration: '3m',
+  timeline: [{ at: '80s', kill: 'zone a', for: '20s' }],
+  assert: ['writes succeed after 75s', 'queries succeed after 75s'],
+};
+const SINGLE = { ...LOST_ZONE, behind_service: true, nodes: [group('all', 1)] };
+
+test.each([
+  [
+    'no rejoin',
+    {
+      nodes: v1,
+      duration: '8m',
+      timeline: [{ at: '30s', partition: ['zone c', 'rest'], for: '4m' }],
+      assert: ['all views equal within 2m after heal', 'writes succeed at end'],
+    },
+    [/stays split/],
+  ],
+  [
+    'a dead entry',
+    {
+      behind_service: true,
+      config: REPLICATED,
+      nodes: [group('all', 4)],
+      duration: '3m',
+      timeline: [
+        { at: '30s', kill: 'all-3' },
+        { at: '100s', stop: 'all-0', for: '1s' },
+        { at: '110s', stop: ['all-1', 'all-2'], for: '1s' },
+      ],
+      assert: ['writes succeed at end'],
+    },
+    [/dead entry for all-3,/],
+  ],
+  ['factor 1', { ...LOST_ZONE, nodes: v1 }, [/ingester ring has replication factor 1/]],
+  [
+    'one distributor',
+    { ...LOST_ZONE, config: REPLICATED, nodes: v1.with(0, group('distributor', 1)) },
+    [/distributor has one replica/],
+  ],
+  ['a single binary of v1', SINGLE, [/binary has one replica/, /ingester ring/, /gateway ring/]],
+  [
+    'a single binary of v2',
+    { ...SINGLE, config: { architecture_storage: 'v2' } },
+    [/binary has one replica/],
+  ],
+])('the remedy for %s follows the result, and cures the scenario', async (_, scenario, causes) => {
+  const result = await run(scenario);
+  expect(result.remedies.map(({ cause }) => cause)).toEqual(
+    causes.map((one) => expect.stringMatching(one)),
+  );
+  expect(runHtml(result)).toContain(result.remedies[0].cause);
+  const text = summaryText(result);
+  expect(text).toMatch(/^failed: .*\ncause {2}.*\nremedy /);
+  const cured = await follow(scenario, text);
+  expect([cured.verdicts.filter(({ held }) => !held), cured.remedies]).toEqual([[], undefined]);
+});
+
+test.each([
+  ['an outage that no assertion is about', { assert: ['writes succeed at end', 'members == 99'] }],
+  [
+    'the loss of two zones',
+    { config: REPLICATED, timeline: [{ at: '80s', kill: ['zone a', 'zone c'], for: '20s' }] },
+  ],
+])('%s gets no remedy', async (_, more) => {
+  const { passed, remedies } = await run({ ...LOST_ZONE, nodes: v1, ...more });
+  expect([passed, remedies]).toEqual([false, undefined]);
+});
