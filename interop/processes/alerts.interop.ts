@@ -329,6 +329,21 @@ test.for([
 });
 
 test.for([
+  { isBehindService: true, alerts: ['MlWritesFail'] },
+  { isBehindService: false, alerts: ['MlVerdictUnknown'] },
+])('distributors that stay unready raise $alerts', async ({ isBehindService, alerts }) => {
+  await using cluster = await ProductCluster.open(pyroscope());
+  await cluster.start(many('ingester', 4));
+  await cluster.start(many('distributor', 1), [DISTRIBUTORS]);
+  await cluster.observe({ flags: [`-product.behind-service=${isBehindService}`] });
+  const targets = new Map([['observer', cluster.observer]]);
+  await expectAlerts(alerts, { cluster: cluster.sim, targets }, async () => {
+    cluster.process('distributor-0').isReady = false;
+    await cluster.runFor(1000);
+  });
+});
+
+test.for([
   { when: 'the metastore has no quorum', config: {}, alerts: ['MlQueriesFail'] },
   { when: 'it cannot find the metastore', config: { metastore: {} }, alerts: ['MlVerdictUnknown'] },
 ])('an observer of v2 raises $alerts when $when', async ({ config, alerts }) => {

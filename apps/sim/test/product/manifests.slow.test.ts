@@ -252,7 +252,7 @@ describe('ml-sim init on a single binary', () => {
 
   test('gives 1.18.0 a store-gateway only with a bucket', async () => {
     const check = async (args) =>
-      inspectScenario('s', `${(await single({ args })).out}  - store-gateway ring size == 1\n`, {});
+      inspectScenario('s', `${(await single({ args })).out}  - instances in store-gateway == 1\n`, {});
     expect((await check(['-storage.backend=s3'])).warnings).toEqual([]);
     await expect(check([])).rejects.toThrow('no node registers in a ring "store-gateway"');
     expect(inspectScenario('s', (await single({})).out, {}).warnings).toEqual([]);

@@ -35,13 +35,17 @@ describe('a run with three outages', () => {
       { lengthMs: 10_000, isOpen: false, worstShare: expect.closeTo(0.67, 0.7) },
       { lengthMs: 5000, isOpen: true },
     ]);
-    expect(summaryText(result).split('\n').slice(0, 6)).toEqual(
+    expect(summaryText(result).split('\n').slice(0, 10)).toEqual(
       [
+        /^failed: 0 of 1/,
+        /^cause .*dead entry for node-2/,
+        /^remedy .*ring forget node-2/,
+        /^cause .*replication factor 1/,
+        /^remedy .*replication_factor=3/,
         /^FAILED writes succeed after 5s/,
         /^ +10s to 11s \(1s\), up to \d\d%: on node-3/,
         /^ +20s to 30s \(10s\), up to \d\d%/,
         /^ +55s to 60s \(5s, not over\)/,
-        /^failed: 0 of 1/,
         /^outages of queries/,
       ].map((line) => expect.stringMatching(line)),
     );
