@@ -83,7 +83,10 @@ function isPlain(value: object, path: string): boolean {
 
 function warnOfStrayField(type: Type, message: object, path: string): void {
   const stray = Object.keys(message).find(
-    (name) => name !== '$unknowns' && !Object.hasOwn(type.fields, name) && !type.oneofs?.[name],
+    (name) =>
+      name !== '$unknowns' &&
+      !Object.hasOwn(type.fields, name) &&
+      !type.oneofsArray.some((oneof) => oneof.name === name),
   );
   if (stray !== undefined)
     warnOfArgument(
