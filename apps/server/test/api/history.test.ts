@@ -228,6 +228,7 @@ test('the OpenAPI document describes every path', async () => {
       '/store/{key}',
       '/kv',
       '/kv/{key}',
+      '/kv-defaults/{key}',
       '/kv-events',
     ]);
     const refs = JSON.stringify(document).matchAll(/"#\/components\/schemas\/([^"]*)"/g);

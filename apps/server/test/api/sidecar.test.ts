@@ -118,5 +118,11 @@ test('each operation of the OpenAPI document has its own id, and changes name th
   expect(new Set(operations.map(({ operationId }) => operationId)).size).toBe(operations.length);
   expect(
     operations.filter(({ security }) => security).map(({ operationId }) => operationId),
-  ).toEqual(['postForget', 'deleteStoreByKey', 'putKvByKey', 'deleteKvByKey']);
+  ).toEqual([
+    'postForget',
+    'deleteStoreByKey',
+    'putKvByKey',
+    'deleteKvByKey',
+    'putKvDefaultsByKey',
+  ]);
 });
