@@ -55,7 +55,7 @@ export function verdictOf(cluster: Judged): Verdict {
       tone: 'warn',
       word: 'Unsure',
       headline: unknownHeadline(product),
-      detail: conflict.next,
+      detail: `That is because ${conflict.reason}. ${conflict.next}`,
     };
   const verdict = judge(cluster);
   if (verdict.tone === 'ok' && assumed === undefined) return beyondRing(verdict, product);

@@ -4,6 +4,7 @@ import type { ClusterView, ProductView } from '../../src/contract/schema/cluster
 import type { VerdictsView } from '../../src/contract/schema/history.ts';
 import { zonesOf } from '../../src/verdicts/plan/ring-plan.ts';
 import {
+  conflictOf,
   elsewhereWords,
   ifDownWords,
   podWords,
@@ -190,13 +191,18 @@ function Since({
   readonly verdict: Verdict;
 }): JSX.Element {
   const firstIssue = Math.min(...troublesOf(issues).map((issue) => issue.since));
-  const failing = PATHS.flatMap((path) =>
-    product?.[path].state === 'fail' ? (product[path].since ?? []) : [],
-  );
+  const onsetOf = (state: 'fail' | 'unknown'): number =>
+    Math.min(
+      ...PATHS.flatMap((path) =>
+        product?.[path].state === state ? (product[path].since ?? []) : [],
+      ),
+    );
   // The first issue can be much older than the failure.
   const since = ['Failing', 'Outage'].includes(verdict.word)
-    ? (failingSince?.t ?? Math.min(...failing))
-    : firstIssue;
+    ? (failingSince?.t ?? onsetOf('fail'))
+    : verdict.word === 'Unsure' && conflictOf(product)
+      ? onsetOf('unknown')
+      : firstIssue;
   const orEarlier = since === failingSince?.t && failingSince.orEarlier ? ' or earlier' : '';
   return (
     <span class="small mute">

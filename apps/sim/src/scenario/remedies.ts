@@ -129,13 +129,16 @@ function forgetting(dead: readonly NodeResult[]): Remedy {
   };
 }
 
-function moreReplicas({ name, spec: { component, product } }: SimNode): Remedy {
+function moreReplicas({ name, spec: { component, product, zone } }: SimNode): Remedy {
+  const zones = [...new Set([zone || 'zone-a', 'zone-a', 'zone-b', 'zone-c'])].slice(0, REPLICAS);
+  // A group of several numbers its nodes, and the timeline may name this one.
+  const group = `{ name: ${name.replace(/-0$/, '')}, count: ${REPLICAS}, zones: [${zones.join(', ')}] }`;
   const raft = product?.components.includes('metastore')
     ? `, and --set metastore.raft.bootstrap_expect_peers=${REPLICAS}`
     : '';
   return {
     cause: `The ${component === SINGLE_BINARY ? 'single binary' : component} has one replica, ${name}, so requests fail whenever that is down.`,
-    fix: `Run more, in different zones: give its group count: ${REPLICAS} and as many zones${raft}`,
+    fix: `Run more, in different zones: give its group ${group}${raft}`,
   };
 }
 

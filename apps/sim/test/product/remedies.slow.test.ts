@@ -3,6 +3,7 @@ import { parse, stringify } from 'yaml';
 import { readScenario, runScenario } from '../../src/index.ts';
 import { runHtml } from '../../src/report/run-html.ts';
 import { summaryText } from '../../src/report/summary.ts';
+import { scenarioText } from '../../src/studies/init/scenario-text.ts';
 
 const run = (scenario, set = []) =>
   runScenario(
@@ -13,10 +14,8 @@ const run = (scenario, set = []) =>
 function follow(scenario, text) {
   const all = (pattern) => [...text.matchAll(pattern)].map(([, found]) => found);
   const sole = all(/has one replica, ([\w-]+),/g);
-  const count = Number(all(/count: (\d+)/g)[0]);
-  const nodes = scenario.nodes.map((group) =>
-    sole.includes(group.name) ? { ...group, count, zones: ['a', 'b', 'c'] } : group,
-  );
+  const changes = all(/give its group (\{.*?\})/g).map((one) => parse(one));
+  const nodes = scenario.nodes.map((group) => ({ ...group, ...changes[sole.indexOf(group.name)] }));
   const timeline = [
     ...scenario.timeline,
     ...all(/In the timeline: (.*)/g).map((one) => parse(one)),
@@ -60,6 +59,19 @@ test.each([
       assert: ['writes succeed at end'],
     },
     [/dead entry for all-3,/],
+  ],
+  [
+    'the scenario that init writes for one pod',
+    parse(
+      scenarioText({
+        product: 'pyroscope',
+        isBehindService: true,
+        settings: { 'storage.backend': '' },
+        pods: [{ component: 'all', zone: '', workload: { name: 'p', settings: {} } }],
+        notes: [],
+      }),
+    ),
+    [/binary has one replica/, /ingester ring/],
   ],
   ['factor 1', { ...LOST_ZONE, nodes: v1 }, [/ingester ring has replication factor 1/]],
   [
