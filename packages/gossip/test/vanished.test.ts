@@ -22,7 +22,9 @@ async function setUp(cluster, counts) {
   const mergeRemoteState = (state) => mergedStates.push(state);
   const sender = await cluster.add('sender', {
     host: counts.host,
-    options: { delegate: delegate({ broadcasts, mergeRemoteState }) },
+    options: {
+      delegate: delegate({ broadcasts, mergeRemoteState, toleratesLoss: counts.toleratesLoss }),
+    },
     extend: (transport) => Object.assign(transport, { isFailing: ({ host }) => gone.has(host) }),
   });
   for (const [at, numbers] of received.entries()) {
@@ -47,7 +49,7 @@ async function setUp(cluster, counts) {
     }
     return received.map(({ size }) => size);
   };
-  return { sender, vanish, sendTen, mergedStates };
+  return { sender, queue, received, vanish, sendTen, mergedStates };
 }
 
 test.each([1, 2, 3])(
@@ -105,4 +107,17 @@ test('each scheduled push/pull reaches the last other member after ten have vani
   const before = mergedStates.length;
   await cluster.runFor(5 * gossipPresets.dskit.pushPullIntervalMs);
   expect(mergedStates.length - before).toBeGreaterThanOrEqual(5);
+});
+
+test('a broadcast that was used up before any packet failed is sent to the other members, G-86', async () => {
+  await using cluster = new Cluster({ config: gossipPresets.dskit });
+  const counts = { receivers: 3, further: 14, transmissions: 3, toleratesLoss: true };
+  const { sender, queue, received, vanish } = await setUp(cluster, counts);
+  queue.queue({ bytes: Uint8Array.of(1) });
+  sender.memberlist.wakeGossip();
+  await cluster.runFor(2000);
+  expect(received.map(({ size }) => size)).toContain(0);
+  vanish();
+  await cluster.runFor(1000);
+  expect(received.map(({ size }) => size)).toEqual([1, 1, 1]);
 });

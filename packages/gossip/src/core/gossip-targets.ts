@@ -7,7 +7,7 @@ import { ZoneRouter } from './zone-router.ts';
 
 /** How many members {@link GossipTargets.widened} adds at most. */
 const MAX_ADDED = 32;
-/** In a larger cluster it adds only members with persistent connections, as a packet to any other costs a dial. */
+/** In a larger cluster it adds only members with persistent connections, as a TCP packet to any other costs a dial. */
 const MAX_DIALLED = 10;
 
 type Filter = (entry: MemberEntry) => boolean;
@@ -102,23 +102,30 @@ export class GossipTargets {
    * neighbour may not reach it. Only the author of a broadcast does this, so the traffic grows linearly. G-84
    */
   widened(targets: readonly MemberEntry[]): readonly MemberEntry[] {
-    const { config, members, awareness, self } = this.#context;
+    const { config, members, awareness, self, hasDatagrams } = this.#context;
     const isCalm =
       awareness.score === 0 &&
       members.count('suspect') === 0 &&
       targets.every((entry) => this.#takesPackets(entry));
     if (isCalm || !config.newsAtOnce) return targets;
-    const { allows } = this.#router.route();
     const isCheap: Filter = ({ identity }) =>
-      members.live <= MAX_DIALLED || (keepsConnections(self) && keepsConnections(identity));
+      hasDatagrams ||
+      members.live <= MAX_DIALLED ||
+      (keepsConnections(self) && keepsConnections(identity));
+    return [...targets, ...this.besides(targets, isCheap)];
+  }
+
+  /** Live members that take packets, other than the targets. */
+  besides(targets: readonly MemberEntry[], counts: Filter = () => true): readonly MemberEntry[] {
+    const { allows } = this.#router.route();
     const isAdded: Filter = (entry) =>
       entry !== this.#membership.ownEntry &&
       !isGone(entry.state) &&
       !targets.includes(entry) &&
-      isCheap(entry) &&
+      counts(entry) &&
       allows(entry) &&
       this.#takesPackets(entry);
-    return [...targets, ...members.sample(MAX_ADDED, isAdded)];
+    return this.#context.members.sample(MAX_ADDED, isAdded);
   }
 
   #listens(now: number, entry: MemberEntry): boolean {

@@ -1,6 +1,7 @@
 import type { CoreContext } from './context.ts';
 import { nextTick } from './formulas.ts';
 import { GossipTargets } from './gossip-targets.ts';
+import { watchForLoss } from './lost-round.ts';
 import type { MemberEntry } from './member-table.ts';
 import type { Membership } from './membership.ts';
 import type { Outbox } from './outbox.ts';
@@ -175,10 +176,11 @@ export class Gossiper {
     const counted = hasNews ? this.#targets.mostReliable(now, targets) : targets;
     const all = hasNews && this.#hasOwnNews ? this.#targets.widened(targets) : targets;
     const others = all === counted ? [] : all.filter((one) => !counted.includes(one));
-    this.#hasOwnNews = false;
     const served = hasBurst
       ? this.#sendBurst(now, targets)
       : this.#sendPackets(now, counted, others);
+    if (hasNews && this.#hasOwnNews && served > 0) this.#resendIfLost(now, counted, all);
+    this.#hasOwnNews = false;
     // What a burst leaves in the queues may never have been sent.
     if (isUrgent) this.#application = 'unsent';
     if (served < counted.length) {
@@ -192,6 +194,16 @@ export class Gossiper {
     const dueAt = Math.min(Math.max(now, this.#retransmitAt), this.#tickAt);
     const intervals = this.#isLossless(targets) ? LOSSLESS_INTERVALS : 1;
     this.#retransmitAt = dueAt + intervals * this.#intervalMs;
+  }
+
+  /** Only for an application with full states: its messages merge, so a late copy cannot undo a newer one. G-86 */
+  #resendIfLost(now: number, counted: readonly MemberEntry[], all: readonly MemberEntry[]): void {
+    const { delegates, members } = this.#context;
+    if (delegates.delegate?.toleratesLoss !== true || all.length >= members.live - 1) return;
+    const resend = this.#outbox.resender();
+    watchForLoss(this.#context, now, counted, (lostAt) => {
+      for (const { identity } of this.#targets.besides(all)) resend(lostAt, identity);
+    });
   }
 
   /** Returns how many targets got something. `others` get a copy of the first packet. */

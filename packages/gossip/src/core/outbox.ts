@@ -68,6 +68,14 @@ export class Outbox {
     return true;
   }
 
+  /** A function that sends the application's messages in the last packet of broadcasts to another member. */
+  resender(): (now: number, to: Identity) => void {
+    const payloads = this.#last?.parts.payloads ?? NONE;
+    return (now, to) => {
+      if (payloads.length > 0) this.#gossip(now, to, { messages: NONE, payloads });
+    };
+  }
+
   /** Whether the application's broadcasts need {@link sendBurst}. */
   hasBurst(): boolean {
     return isBurst(this.#queues(), this.#context.broadcasts, this.#maxBytes);
