@@ -44,6 +44,17 @@ export interface Delegate {
    * `Memberlist.pullState`, so it may use that. Default, or `undefined`: none.
    */
   proxiedState?(isJoin: boolean): Promise<Uint8Array> | undefined;
+  /**
+   * Replaces the full states of a scheduled push/pull, for example with digests. `exchange` sends a request to the peer's
+   * {@link answerReconcile}, and resolves to the answer. Both also go to their receiver's {@link mergeRemoteState}. Resolves
+   * to false if full states are to be exchanged after all, as it must after an empty answer.
+   */
+  reconcile?(
+    peer: Member,
+    exchange: (request: Uint8Array) => Promise<Uint8Array>,
+  ): Promise<boolean>;
+  /** The answer to a request of {@link reconcile}; `undefined` if the bytes are an ordinary full state. */
+  answerReconcile?(request: Uint8Array): Uint8Array | undefined;
   /** The full state of the application on another member. Not called if it is empty. */
   mergeRemoteState(bytes: Uint8Array, isJoin: boolean, from: Address): void;
 }

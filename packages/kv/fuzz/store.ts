@@ -8,6 +8,10 @@ import { memberlistKvDefaults } from '../src/gossip/options.ts';
 import { jsonLww, LwwMap } from '../src/index.ts';
 import { kvMetrics } from '../src/metrics.ts';
 import { usageStatsCodec, versionsCodec } from '../src/pyroscope.ts';
+import { DigestExchange } from '../src/sync/digest-exchange.ts';
+import { encodeDigestMessage, encodeVectorMessage } from '../src/sync/messages.ts';
+import { Vectors } from '../src/sync/vectors.ts';
+import { gossipPresets } from '@ml/gossip';
 import { KvStore } from '../src/store/store.ts';
 import { fromHex } from '../test/support/bytes.ts';
 import { vectorFile } from '../test/support/vectors.ts';
@@ -73,12 +77,20 @@ export function fuzzStore(_input: Uint8Array, random: Random): void {
   });
   const timer = { deadline: 0, [Symbol.dispose]: () => {} };
   const timers = { after: () => timer, every: () => timer };
-  const delegate = new KvDelegate({
+  const parts = { store, memberlist: () => undefined, observer: () => undefined };
+  const options = {
     ...memberlistKvDefaults,
     handOverUnknownCodecs: true,
+    runtime: { ...runtime, timers },
+    gossip: gossipPresets.dskit,
+    transport: { maxPacketBytes: 1400 },
+  };
+  const delegate = new KvDelegate({
+    ...options,
+    vectors: new Vectors(options, parts),
+    digests: new DigestExchange(parts),
     isStarting: () => false,
     store,
-    runtime: { ...runtime, timers },
     metrics,
     observer: () => undefined,
     onWork: () => {},
@@ -87,7 +99,7 @@ export function fuzzStore(_input: Uint8Array, random: Random): void {
   for (let step = 1 + random.int(20); step > 0; step--) {
     const key = pick(random, KEYS);
     const pair = (): Uint8Array => randomPair(random, key, now);
-    switch (random.int(7)) {
+    switch (random.int(8)) {
       case 0:
         now += random.int(10_000);
         store.purge();
@@ -104,6 +116,13 @@ export function fuzzStore(_input: Uint8Array, random: Random): void {
       case 4:
         own(() => store.cas(key, map, () => map.decode(randomMap(random, now))));
         break;
+      case 5:
+        for (const bytes of randomSyncMessages(random, key, pair())) {
+          delegate.onMessage(bytes, from);
+          delegate.answerReconcile(bytes);
+          delegate.mergeRemoteState(bytes, false, from);
+        }
+        break;
       default:
         delegate.onMessage(pair(), from);
     }
@@ -112,6 +131,21 @@ export function fuzzStore(_input: Uint8Array, random: Random): void {
   const state = delegate.localState(false);
   delegate.mergeRemoteState(state, false, from);
   assert(sameBytes(delegate.localState(false), state), 'a store learns nothing from its own state');
+}
+
+function randomSyncMessages(random: Random, key: string, pair: Uint8Array): readonly Uint8Array[] {
+  const vector = {
+    key,
+    heartbeats: [{ id: random.int(3), checksum: 1, timestamp: random.int(9) }],
+  };
+  const fields = { from: 'a', periodMs: 2000, maxDelayMs: 2000, fallbackMs: 1, wanted: [] };
+  const messages = [
+    ...encodeVectorMessage({ ...vector, ...fields }, 1400),
+    encodeDigestMessage({ root: 1n, vectors: [vector], digests: new Map([[key, 2n]]) }),
+    encodeDigestMessage({ wanted: [key], pairs: joinPairs([pair]) }),
+  ];
+  for (const bytes of messages) bytes[random.int(bytes.length)] = random.int(256);
+  return messages;
 }
 
 function randomPair(random: Random, key: string, now: number): Uint8Array {

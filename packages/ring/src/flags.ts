@@ -43,6 +43,8 @@ export interface RingFlags
   readonly instanceAvailabilityZone: string;
   /** Empty: tokens are not persisted. */
   readonly tokensFilePath: string;
+  /** Whether heartbeats travel in vectors. Default false. K-81 */
+  readonly heartbeatVectors?: boolean;
   /** Whether to store, relay and show partition rings. */
   readonly partitionRings: boolean;
   /** As {@link RingCodecOptions.maxInstances}. */
@@ -166,6 +168,12 @@ export const ringSection: SectionOf<RingFlags> = section({
     ...advanced,
     help: 'Time between heartbeats. 0: none.',
   }),
+  heartbeatVectors: option(bool(), {
+    flag: 'ring.heartbeat-vectors',
+    default: false,
+    ...advanced,
+    help: 'Gossip only the timestamps of heartbeats while all members understand that and none fails. It saves most idle traffic, and delays a heartbeat by up to 2 seconds.',
+  }),
   joinAfterMs: option(durationMs({ min: 0 }), {
     flag: 'ring.join-after',
     default: defaults.joinAfterMs,
@@ -228,7 +236,7 @@ export function shortRingName({ prefix }: RingFlags, key: string): string {
 
 /** The part of {@link JoinRingOptions} that comes from flags. */
 export interface RingChoice
-  extends Pick<JoinRingOptions, 'name' | 'mode' | 'lifecycler' | 'joinForeign'> {
+  extends Pick<JoinRingOptions, 'name' | 'mode' | 'lifecycler' | 'joinForeign' | 'heartbeats'> {
   readonly key: string;
   readonly config: RingFlags & RingConfig;
   readonly strategy: ReplicationStrategy;
@@ -251,7 +259,8 @@ export function ownRingOf(flags: RingFlags): RingChoice {
   if (mode === 'observer' && first !== undefined) {
     return { name: shortRingName(flags, first), key: first, mode, ...asReference(flags) };
   }
-  return { name, key: ringKeyOf(flags), mode, lifecycler, ...asReference(flags) };
+  const heartbeats = flags.heartbeatVectors ? 'vectors' : 'broadcast';
+  return { name, key: ringKeyOf(flags), mode, lifecycler, heartbeats, ...asReference(flags) };
 }
 
 /** The further rings that `-ring.observe` names. */

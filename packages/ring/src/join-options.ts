@@ -16,6 +16,10 @@ const OPTIONS: OptionNames<JoinRingOptions> = {
     (value: unknown) => value === 'basic' || value === 'classic',
     '"basic" or "classic"',
   ],
+  heartbeats: [
+    (value: unknown) => value === 'vectors' || value === 'broadcast',
+    '"vectors" or "broadcast"',
+  ],
   config: [isRecord, 'an object'],
   strategy: true,
   joinForeign: optionRules.boolean,
@@ -32,6 +36,7 @@ const OPTIONS: OptionNames<JoinRingOptions> = {
 const MEMBER_OPTIONS = [
   'instance',
   'lifecycler',
+  'heartbeats',
   'tokenGenerator',
   'tokensStore',
   'warmUp',

@@ -27,6 +27,7 @@ import {
 import { ringCodec } from './model/codec.ts';
 import { defaultKeyOf } from './model/key.ts';
 import { openRing, type RingConfig } from './ring.ts';
+import { vectorDelayMs } from './vector-delay.ts';
 import { WarmUp } from './warm-up.ts';
 import { joinObstacle, withholding } from './withholding.ts';
 
@@ -110,6 +111,13 @@ export async function joinRing(
       }),
     };
     const lifecycler = await register({ ...member, config }, kind, strategy);
+    if (options.heartbeats !== 'broadcast') {
+      kv.useVectors?.(key, {
+        periodMs: config.heartbeatPeriodMs,
+        maxDelayMs: vectorDelayMs(config),
+        hasEnded: () => lifecycler.entry.state === 'LEAVING',
+      });
+    }
     const joined = new FollowedRing(ring, kv, { lifecycler, warmUp, own: await own.promise });
     void guard?.watch((reason) => joined.leaveBecause(reason));
     return joined;

@@ -1,5 +1,5 @@
 import type { Memberlist } from '@ml/gossip';
-import type { Codec, JoinState, Journal, KvClient, MemberlistKv } from '@ml/kv';
+import type { Codec, HeartbeatWriter, JoinState, Journal, KvClient, MemberlistKv } from '@ml/kv';
 import type { PromRegistry, Registerer } from '@ml/metrics';
 import type { Optional, ReadyOptions, Runtime, ShutdownOptions } from '@ml/runtime';
 import type { KeyTask, KeyTasks, KeyTasksOptions } from './key-tasks.ts';
@@ -50,6 +50,8 @@ export interface RingStore {
   /** See `MemberlistKv.addCodec`. Without it, the store's codecs must include `ringCodec`. */
   addCodec?(codec: Codec<RingDesc>): Promise<void>;
   client(codec: Codec<RingDesc>): KvClient<RingDesc>;
+  /** See `MemberlistKv.useVectors`. Default: heartbeats are broadcast. */
+  useVectors?(key: string, writer: HeartbeatWriter): void;
   /** Called in mode `observer`, see `MemberlistKv.observe`. */
   observe?(codec: Codec<RingDesc>): void;
 }
@@ -68,6 +70,11 @@ export interface JoinRingOptions {
    * The instance to register. Default: the name of the cluster member, the address that other members dial, and no zone.
    */
   readonly instance?: Optional<InstanceIdentity> | undefined;
+  /**
+   * How this instance's heartbeats travel. `vectors`, the default: as 8 bytes each and within 2 seconds, while all members
+   * understand that and none fails. `broadcast`: always as the whole entry and at once, as in dskit. K-81
+   */
+  readonly heartbeats?: 'vectors' | 'broadcast' | undefined;
   /** Default: `basic`. */
   readonly lifecycler?: LifecyclerKind | undefined;
   /**

@@ -34,5 +34,5 @@ export function knowledgeOf(flags: RingFlags): RingKnowledge {
   const defaults = defaultsOf(ringSection);
   const names = Object.keys(ringSection) as readonly (keyof RingFlags)[];
   const changed = names.filter((name) => String(flags[name]) !== String(defaults[name]));
-  return { explicit: new Set(changed.map((name) => ringSection[name].flag)) };
+  return { explicit: new Set(changed.flatMap((name) => ringSection[name]?.flag ?? [])) };
 }

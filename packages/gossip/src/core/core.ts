@@ -154,9 +154,12 @@ export class GossipCore {
     return effects;
   }
 
-  /** The full state of this member, for a push/pull. `join`: the push/pull was started to join a cluster. */
-  localState(now: number, join: boolean): PushPull {
-    return this.#turn(now, () => this.#pushPuller.localState(join));
+  /**
+   * The full state of this member, for a push/pull. `join`: the push/pull was started to join a cluster.
+   * @param userState stands in for the application's full state
+   */
+  localState(now: number, join: boolean, userState?: Uint8Array): PushPull {
+    return this.#turn(now, () => this.#pushPuller.localState(join, userState));
   }
 
   /**
@@ -302,6 +305,16 @@ export class GossipCore {
   /** The other member that keeps answering at this one's advertised address. */
   get addressHolder(): string | undefined {
     return this.#reachability.conflict.holder;
+  }
+
+  /** As `Memberlist.isCalm`. */
+  isCalm(now: number): boolean {
+    const { members, config, isFailing, liveness } = this.#context;
+    if (this.healthScore > 0 || !this.isReachable) return false;
+    return members.all().every(({ state, identity, changedAt }) => {
+      if (state === 'alive') return !isFailing(identity.address) && liveness(identity) !== 'slow';
+      return state === 'left' || (state === 'dead' && now - changedAt > config.gossipToTheDeadMs);
+    });
   }
 
   get healthScore(): number {

@@ -44,7 +44,7 @@ export class PushPuller {
   }
 
   /** The full state of this member. `join`: the push/pull was started to join a cluster. */
-  localState(join: boolean): PushPull {
+  localState(join: boolean, userState?: Uint8Array): PushPull {
     const { members, delegates, ask } = this.#context;
     const { delegate } = delegates;
     const none = new Uint8Array(0);
@@ -52,7 +52,7 @@ export class PushPuller {
       type: 'pushPull',
       join,
       records: members.all().map(recordOf),
-      userState: delegate ? ask('localState', none, () => delegate.localState(join)) : none,
+      userState: userState ?? ask('localState', none, () => delegate?.localState(join) ?? none),
     };
   }
 

@@ -19,9 +19,10 @@ import type { Effect } from '../core/context.ts';
 import type { GossipCore } from '../core/core.ts';
 import { CPU_LIMIT_TEXT, CpuBudget } from '../core/cpu-budget.ts';
 import { pushPullIntervalMs } from '../core/formulas.ts';
+import { isSameAddress } from '../core/identity.ts';
 import type { Delegate } from '../delegate.ts';
 import { MemberlistClosedError } from '../errors.ts';
-import type { MemberEvent } from '../events.ts';
+import type { Member, MemberEvent } from '../events.ts';
 import type { Joining } from '../join/joining.ts';
 import type { GossipMetrics } from '../metrics.ts';
 import { type GossipConfig, wireLimitsOf } from '../settings/config.ts';
@@ -340,7 +341,9 @@ export class Driver {
     if (this.#pushPulling.has(peer)) return;
     this.#pushPulling.add(peer);
     try {
-      await this.exchanges.pushPull(to, { join: false, isPullOnly });
+      const member = isPullOnly ? undefined : this.#quickMemberAt(to);
+      if (member !== undefined) await this.exchanges.reconcile(member);
+      else await this.exchanges.pushPull(to, { join: false, isPullOnly });
       this.#failedPushPulls = 0;
     } catch (err) {
       if (this.closed) return;
@@ -356,6 +359,14 @@ export class Driver {
     } finally {
       this.#pushPulling.delete(peer);
     }
+  }
+
+  /** Undefined if either side is busy: reconciling can take two streams, and each costs it several turns. G-78 */
+  #quickMemberAt(to: Address): Member | undefined {
+    const { core, peers, delegate } = this.#options;
+    if (delegate?.reconcile === undefined || this.lag.isBehind) return undefined;
+    const member = core.members().find(({ address }) => isSameAddress(address, to));
+    return member && peers.liveness(to, member.name) !== 'slow' ? member : undefined;
   }
 
   /**

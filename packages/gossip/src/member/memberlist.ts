@@ -171,6 +171,10 @@ class OpenMemberlist implements Memberlist {
     return this.#driver.lag.behindMs;
   }
 
+  get isCalm(): boolean {
+    return this.behindMs === 0 && this.#core.isCalm(this.#options.runtime.clock.now());
+  }
+
   get memberCount(): number {
     return this.#core.live;
   }

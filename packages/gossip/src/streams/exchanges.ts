@@ -13,6 +13,7 @@ import type { GossipCore } from '../core/core.ts';
 import type { CpuBudget } from '../core/cpu-budget.ts';
 import type { Delegate } from '../delegate.ts';
 import { ExchangeError, MergeRefusedError, RemoteRefusalError } from '../errors.ts';
+import type { Member } from '../events.ts';
 import { isCut } from '../join/busy-seeds.ts';
 import type { Joining, Occupant } from '../join/joining.ts';
 import type { GossipMetrics } from '../metrics.ts';
@@ -93,11 +94,14 @@ export class Exchanges {
       signal,
       timeoutMs,
       isPullOnly,
+      userState,
     }: {
       readonly join: boolean;
       readonly signal?: AbortSignal | undefined;
       readonly timeoutMs?: number | undefined;
       readonly isPullOnly?: boolean;
+      /** Sent in place of the application's full state. */
+      readonly userState?: Uint8Array;
     },
   ): Promise<Uint8Array> {
     const { core, metrics, runtime, turn } = this.#context;
@@ -107,7 +111,9 @@ export class Exchanges {
     const what = `a push/pull with ${peer}`;
     // Merges before it closes the stream, which would cost a busy process another turn.
     return await this.#withStream({ to, what, signal, timeoutMs }, async (stream) => {
-      const state = isPullOnly ? PULL : turn((now) => core.localState(now, join));
+      const state = isPullOnly
+        ? { ...PULL, ...(userState && { userState }) }
+        : turn((now) => core.localState(now, join, userState));
       using _request = this.ownRequests.add(state);
       const answer = await this.#ask(stream, state, peer);
       metrics.pushPullSeconds.observe((runtime.clock.now() - startedAt) / 1000);
@@ -128,7 +134,7 @@ export class Exchanges {
       if (refusal !== undefined) {
         throw new MergeRefusedError(`the state of ${peer} was not merged: ${refusal.text}`);
       }
-      const { joining } = this.#context;
+      const joining = userState === undefined ? this.#context.joining : undefined;
       joining?.onState();
       if (join && answer.join) joining?.onCompleteAnswer();
       return answer.userState;
@@ -150,6 +156,22 @@ export class Exchanges {
       if (isCut(error)) return 'foreign';
       return error instanceof DialError && error.reason === 'refused' ? 'refused' : 'silent';
     }
+  }
+
+  /**
+   * A scheduled push/pull, in which the application may send less than its full state.
+   * @throws as {@link pushPull}
+   */
+  async reconcile(peer: Member): Promise<void> {
+    const { delegate, joining } = this.#context;
+    let steps = 0;
+    // Only the first step carries the members.
+    const exchange = (userState: Uint8Array): Promise<Uint8Array> =>
+      this.pushPull(peer.address, { join: false, isPullOnly: steps++ > 0, userState });
+    // A member that waits to join needs a full state, which also ends its wait.
+    if (joining?.isComplete !== false && (await delegate?.reconcile?.(peer, exchange)))
+      joining?.onState();
+    else await this.pushPull(peer.address, { join: false });
   }
 
   /** Sends an application message. Resolves when it is sent; the other member does not confirm it. */

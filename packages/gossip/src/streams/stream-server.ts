@@ -114,14 +114,20 @@ export class StreamServer {
     if (this.#pushPulls >= config.limits.maxPushPulls) {
       throw new StreamRefusal('push_pull_limit', 'too many push/pulls at the same time');
     }
+    let reply = join ? undefined : this.#work(stream, () => delegate?.answerReconcile?.(userState));
+    // A member that waits to join needs a full state, which an empty answer asks for.
+    if (reply && this.#context.joining?.isComplete === false) reply = new Uint8Array(0);
     this.#pushPulls += 1;
     try {
       // The request stays in memory until the other member has read our state.
       stream.hold?.(records.length * RECORD_BYTES + userState.length);
       // Two proxies that proxied each other's pulls would never stop.
-      const proxying = records.length > 0 ? delegate?.proxiedState?.(join) : undefined;
+      const proxying = records.length > 0 && !reply ? delegate?.proxiedState?.(join) : undefined;
       const proxied = proxying && (await proxying);
-      const state = this.#work(stream, (now) => core.localState(now, join));
+      const state =
+        reply && records.length === 0
+          ? { ...request, userState: reply }
+          : this.#work(stream, (now) => core.localState(now, join, reply));
       const marked = mayBeOwn ? markSender(state, core.self.name) : state;
       // Go and earlier releases ignore this flag of an answer. G-79
       const answer = { ...marked, join: join && this.#context.joining?.isComplete !== false };
@@ -134,7 +140,7 @@ export class StreamServer {
     );
     if (refusal !== undefined) {
       this.#warn(stream, refusal.text, 'the state of another member was not merged');
-    } else if (records.length > 0 && !mayBeOwn) {
+    } else if (records.length > 0 && !reply && !mayBeOwn) {
       this.#context.joining?.onState();
     }
   }

@@ -1,3 +1,5 @@
+import type { HeartbeatCodec } from './heartbeats.ts';
+
 /** Called with the number of items of a value that were skipped, and the reason for the first. */
 export type OnSkipped = (items: number, problem: unknown) => void;
 
@@ -29,4 +31,11 @@ export interface Codec<T> {
    * @throws {CodecError} when other members would skip a part of it
    */
   check?(change: T): void;
+  /**
+   * Bytes that are the same for two values exactly if the values are equal, apart from the timestamps of {@link heartbeats}. A
+   * push/pull compares their digests. Default: the encoding. If that depends on the order of writes, equal values are sent too.
+   */
+  canonical?(value: T): Uint8Array;
+  /** Default: the items have no heartbeats. */
+  readonly heartbeats?: HeartbeatCodec<T>;
 }

@@ -1,4 +1,5 @@
 import { CodecError } from '../errors.ts';
+import { sortedLines } from './sorted-lines.ts';
 import type { Codec } from './codec.ts';
 import { EMPTY_TABLE, type ItemTable } from './item-table.ts';
 import { parseJsonObject } from './json-object.ts';
@@ -121,6 +122,10 @@ export const counterCodec: Codec<CounterShares> = {
   encode: ({ shares }) => {
     const json = Object.fromEntries([...shares].map(([name, s]) => [name, [s.added, s.taken]]));
     return new TextEncoder().encode(JSON.stringify(json));
+  },
+  canonical: ({ shares }) => {
+    const rows = [...shares].map(([name, s]) => JSON.stringify([name, s.added, s.taken]));
+    return sortedLines(rows);
   },
   decode: (bytes) => {
     checkSize(ID, bytes, DEFAULT_MAX_VALUE_BYTES);

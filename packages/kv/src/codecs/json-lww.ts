@@ -1,5 +1,6 @@
 import { checkOptions, errorMessage, isRecord, synchronous } from '@ml/runtime';
 import { CodecError } from '../errors.ts';
+import { sortedLines } from './sorted-lines.ts';
 import type { Codec, OnSkipped } from './codec.ts';
 import { EMPTY_TABLE, type ItemTable } from './item-table.ts';
 import { type JsonObject, parseJsonObject } from './json-object.ts';
@@ -51,10 +52,11 @@ export function jsonLww(
   return {
     id,
     encode: (map) => {
-      const bytes = new TextEncoder().encode(toJson(map));
+      const bytes = new TextEncoder().encode(`{${jsonMembers(map).join(',')}}`);
       checkSize(id, bytes, maxValueBytes);
       return bytes;
     },
+    canonical: (map) => sortedLines(jsonMembers(map)),
     decode: (bytes, known, onSkipped) => {
       checkSize(id, bytes, maxValueBytes);
       let json: JsonObject;
@@ -98,11 +100,10 @@ function normalized(item: LwwItem<unknown>, schema: ValueSchema<unknown>): LwwIt
   return writtenItem(parse(schema, JSON.parse(json)), updatedUnixMs, written);
 }
 
-function toJson(map: LwwMap<unknown>): string {
-  const members = tableOf(map)
+function jsonMembers(map: LwwMap<unknown>): string[] {
+  return tableOf(map)
     .cells()
     .map(({ name, item }) => `${JSON.stringify(name)}:${toJsonItem(item)}`);
-  return `{${members.join(',')}}`;
 }
 
 function toJsonItem(item: LwwItem<unknown>): string {

@@ -20,6 +20,11 @@ export class CodecRegistry {
     this.#codecs.set(codec.id, codec);
   }
 
+  /** Whether the items of any codec have heartbeats. */
+  get hasHeartbeats(): boolean {
+    return [...this.#codecs.values()].some(({ heartbeats }) => heartbeats !== undefined);
+  }
+
   has(id: string): boolean {
     return this.#codecs.has(id);
   }

@@ -1,14 +1,17 @@
-import type { BroadcastQueue, Delegate } from '@ml/gossip';
-import { LimitedLog, synchronous } from '@ml/runtime';
+import type { BroadcastQueue, Delegate, Member } from '@ml/gossip';
+import { errorMessage, LimitedLog, synchronous } from '@ml/runtime';
 import { formatAddress, type Sender, type Transport } from '@ml/transport';
 import { toBytes, utf8Length } from '@ml/wire';
-import { splitPairs } from '../codecs/full-state.ts';
+import { type SplitState, splitPairs } from '../codecs/full-state.ts';
 import { decodeKeyValuePair, type KeyValuePair } from '../codecs/key-value-pair.ts';
 import type { RejectReason, Via } from '../metrics.ts';
 import { MAX_KEY_BYTES } from '../store/key.ts';
 import { OpaquePairs } from '../store/opaque-pairs.ts';
 import type { KvStore, ReceivedPair } from '../store/store.ts';
 import { type LateCodecs, RING_CODEC_ID } from './late-codecs.ts';
+import type { DigestExchange } from '../sync/digest-exchange.ts';
+import { isSyncMessage } from '../sync/messages.ts';
+import type { Vectors } from '../sync/vectors.ts';
 import { MergeQueue, type MergeQueueOptions } from './merge-queue.ts';
 import type { Observer } from './observer.ts';
 import { RecentMessages } from './recent-messages.ts';
@@ -23,6 +26,8 @@ interface Message extends ReceivedPair {
 
 export interface KvDelegateOptions extends MergeQueueOptions {
   readonly store: KvStore;
+  readonly vectors: Vectors;
+  readonly digests: DigestExchange;
   readonly meta?: (() => Uint8Array) | undefined;
   readonly handOverUnknownCodecs: boolean;
   readonly tombstoneTimeoutMs: number;
@@ -75,6 +80,15 @@ export class KvDelegate implements Delegate, Disposable {
     const { metrics } = this.#options;
     metrics.receivedBroadcasts.inc();
     metrics.receivedBroadcastsBytes.inc(bytes.length);
+    if (isSyncMessage(bytes)) {
+      try {
+        this.#options.vectors.onMessage(bytes);
+      } catch (err) {
+        metrics.receivedBroadcastsInvalid.inc();
+        this.#refuse('malformed', { via: 'gossip', from }, { bytes: bytes.length, err });
+      }
+      return;
+    }
     if (this.#recent.has(bytes)) return;
     const message = this.#read(bytes, 'gossip', from);
     if (message === undefined) {
@@ -104,6 +118,26 @@ export class KvDelegate implements Delegate, Disposable {
     return this.#options.store.fullState(handsOver ? this.#opaque?.pairs() : []);
   }
 
+  async reconcile(
+    peer: Member,
+    exchange: (request: Uint8Array) => Promise<Uint8Array>,
+  ): Promise<boolean> {
+    this.#queue.mergeNow();
+    return await this.#options.digests.reconcile(peer, (request) =>
+      exchange(this.#counted(request)),
+    );
+  }
+
+  answerReconcile(request: Uint8Array): Uint8Array | undefined {
+    if (this.#closed || !isSyncMessage(request)) return undefined;
+    this.#queue.mergeNow();
+    try {
+      return this.#counted(this.#options.digests.answer(request));
+    } catch (_reportedByTheMerge) {
+      return undefined;
+    }
+  }
+
   /** What an observer leaves out of {@link localState}, as other members have it now. K-65 */
   proxiedState(isJoin: boolean): Promise<Uint8Array> | undefined {
     return this.#options.observer()?.proxiedState(isJoin, (isJoin && this.#opaque?.keys()) || []);
@@ -115,7 +149,7 @@ export class KvDelegate implements Delegate, Disposable {
     const { metrics } = this.#options;
     metrics.statePushes.inc();
     metrics.statePushesBytes.inc(state.length);
-    const { pairs, problem } = splitPairs(state);
+    const { pairs, problem } = this.#split(state);
     const ip = ipOf(from);
     const carrier = isJoin ? 'join' : 'state';
     const mergePair = (bytes: Uint8Array): void => this.#mergePair(bytes, carrier, from);
@@ -137,6 +171,20 @@ export class KvDelegate implements Delegate, Disposable {
   #mergePair(bytes: Uint8Array, carrier: Carrier, from: Sender): void {
     const message = this.#read(bytes, carrier, from);
     if (message !== undefined) this.#merge(message);
+  }
+
+  #counted(state: Uint8Array): Uint8Array {
+    this.#options.metrics.statePulls.inc();
+    this.#options.metrics.statePullsBytes.inc(state.length);
+    return state;
+  }
+
+  #split(state: Uint8Array): SplitState {
+    try {
+      return splitPairs(isSyncMessage(state) ? this.#options.digests.unpack(state) : state);
+    } catch (error) {
+      return { pairs: [], problem: errorMessage(error) };
+    }
   }
 
   #merge(message: Message): void {

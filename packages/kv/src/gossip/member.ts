@@ -19,6 +19,9 @@ import type { AnyMergeable, Mergeable } from '../codecs/mergeable.ts';
 import { KvOptionsError } from '../errors.ts';
 import { type KvMetrics, kvMetrics } from '../metrics.ts';
 import { KvStore } from '../store/store.ts';
+import { DigestExchange } from '../sync/digest-exchange.ts';
+import { announcingSync } from '../sync/protocol.ts';
+import { Vectors } from '../sync/vectors.ts';
 import { VALUES_KEY, valuesCodec } from '../values/codec.ts';
 import { MemberValues } from '../values/member-values.ts';
 import { TombstoneHorizon } from '../values/tombstone-horizon.ts';
@@ -50,6 +53,7 @@ export class KvMember {
   readonly lifecycle: Lifecycle = new Lifecycle();
   readonly #metrics: KvMetrics;
   readonly store: KvStore;
+  readonly vectors: Vectors;
   readonly #delegate: KvDelegate;
   readonly joins: JoinSchedule;
   readonly values: MemberValues;
@@ -109,6 +113,7 @@ export class KvMember {
       onRemoval: (key, codecId, resend) => this.#observer?.repeat(key, codecId, resend),
       mayRelay: (key, codecId) => this.#observer?.mayRelay(key, codecId) ?? true,
       onReceived: (key, value) => this.dependents.onReceived(key, value),
+      isCarried: (publication) => this.vectors.carries(publication),
       onDeleted: (key, isOwn) => {
         const by = isOwn ? this.name : undefined;
         this.journal.add(deletionEntry(key, by, runtime.clock.unixMs()));
@@ -116,8 +121,17 @@ export class KvMember {
       onQueued: (isRelay) => this.#memberlist?.wakeGossip({ isRelay }),
     });
     this.#lateCodecs = new LateCodecs(runtime, this.store.codecs);
+    const parts = {
+      store: this.store,
+      memberlist: () => this.#memberlist,
+      observer: () => this.#observer,
+    };
+    this.vectors = new Vectors(options, parts);
+    this.#timers.push(this.vectors);
     this.#delegate = new KvDelegate({
       ...options,
+      vectors: this.vectors,
+      digests: new DigestExchange(parts),
       lateCodecs: this.#lateCodecs,
       store: this.store,
       metrics: this.#metrics,
@@ -254,7 +268,7 @@ export class KvMember {
       if (this.#options.valuesFile !== undefined) await this.values.load();
       this.#memberlist = await createMemberlist({
         name: this.name,
-        config: gossip,
+        config: this.#options.syncMessages ? announcingSync(gossip) : gossip,
         runtime: this.runtime,
         transport,
         keyring: this.#options.keyring,
@@ -322,6 +336,7 @@ export class KvMember {
     if ((event.type === 'left' || event.type === 'died') && event.member.name !== this.name)
       this.#lastDeparture = event.type;
     this.#observer?.onEvent(event);
+    this.vectors.onEvent(event);
     callHandler(
       () => this.#options.onEvent?.(event),
       (err) => this.runtime.log.error({ err }, 'onEvent failed'),

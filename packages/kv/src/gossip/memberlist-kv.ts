@@ -16,6 +16,7 @@ import type { KvClient } from '../client/client.ts';
 import { SharedCounter } from '../client/shared-counter.ts';
 import type { Codec } from '../codecs/codec.ts';
 import { counterCodec } from '../codecs/counter.ts';
+import type { HeartbeatWriter } from '../codecs/heartbeats.ts';
 import type { AnyMergeable, Mergeable } from '../codecs/mergeable.ts';
 import type { Values, ValuesOptions } from '../values/values.ts';
 import type { Dependents } from './dependents.ts';
@@ -152,6 +153,11 @@ export class MemberlistKv implements AsyncDisposable {
   /** For the other `@ml` packages: what leaves and stops with this store. */
   get dependents(): Pick<Dependents, 'add' | 'leave'> {
     return this.#member.dependents;
+  }
+
+  /** Lets vectors carry this member's heartbeats under a key whose codec has `heartbeats`. `joinRing()` calls it. K-81 */
+  useVectors(key: string, writer: HeartbeatWriter): void {
+    this.#member.vectors.addWriter(key, writer);
   }
 
   /** Replaces the encryption keys, as {@link Memberlist.setKeys}. */

@@ -124,6 +124,11 @@ export interface MemberlistKvSettings {
    * K-24
    */
   readonly handOverUnknownCodecs?: boolean;
+  /**
+   * Whether to exchange digests and heartbeat vectors with members that understand them. With false, the others treat this
+   * member as one of dskit's. Default true. K-80
+   */
+  readonly syncMessages?: boolean;
 }
 
 /** The defaults of {@link MemberlistKvSettings}, as in dskit. */
@@ -156,6 +161,7 @@ export const memberlistKvDefaults: Required<MemberlistKvSettings> = {
   casMaxBackoffMs: 10_000,
   propagationTracker: false,
   handOverUnknownCodecs: false,
+  syncMessages: true,
 };
 
 /** The events of a store's members: those of gossip, and this one. */

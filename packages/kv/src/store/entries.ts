@@ -204,6 +204,14 @@ export class Entries {
     this.#rows.delete(key);
   }
 
+  /** The Unix time of the oldest tombstone that a value keeps; `undefined` if it keeps all. */
+  tombstoneLimit(write: Written, nowUnixMs: number): number | undefined {
+    const { tombstoneTimeoutMs, keepTombstonesFrom } = this.#options;
+    if (tombstoneTimeoutMs <= 0) return undefined;
+    const keptFrom = keepTombstonesFrom?.(write, nowUnixMs) ?? nowUnixMs;
+    return Math.min(nowUnixMs - tombstoneTimeoutMs, keptFrom);
+  }
+
   #create(write: Write, nowUnixMs: number, guard: Guard): WriteResult {
     const { key, codecId } = write;
     if (write.value.mergeContent().length === 0) return UNCHANGED;
@@ -280,10 +288,9 @@ export class Entries {
     nowUnixMs: number,
   ): { readonly value: AnyMergeable; readonly limitUnixMs?: number; report(): void } {
     const { key, value } = write;
-    const { tombstoneTimeoutMs, keepTombstonesFrom, onTombstones } = this.#options;
-    if (tombstoneTimeoutMs <= 0) return { value, report: () => {} };
-    const keptFrom = keepTombstonesFrom?.(write, nowUnixMs) ?? nowUnixMs;
-    const limitUnixMs = Math.min(nowUnixMs - tombstoneTimeoutMs, keptFrom);
+    const { onTombstones } = this.#options;
+    const limitUnixMs = this.tombstoneLimit(write, nowUnixMs);
+    if (limitUnixMs === undefined) return { value, report: () => {} };
     const rest = value.removeTombstones(limitUnixMs);
     const report = (): void => onTombstones?.(key, rest.total, rest.removed);
     return { value: rest.value, limitUnixMs, report };

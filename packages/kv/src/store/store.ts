@@ -1,5 +1,7 @@
 import { MlError, type Runtime, synchronous } from '@ml/runtime';
 import type { Codec, OnSkipped } from '../codecs/codec.ts';
+import { joinPairs } from '../codecs/full-state.ts';
+import type { Heartbeat } from '../codecs/heartbeats.ts';
 import {
   decodeKeyValuePair,
   encodeKeyValuePair,
@@ -45,6 +47,14 @@ export type ReceiveResult =
   /** The value cannot be merged with the stored one. */
   | { readonly type: 'mergeFailed'; readonly error: unknown };
 
+/** An accepted write that is about to be broadcast. */
+export interface Publication {
+  readonly change: Change;
+  readonly before: Entry | undefined;
+  readonly via: Via | 'vector' | 'cas';
+  broadcast(): void;
+}
+
 export interface KvStoreOptions
   extends BudgetLimits,
     OutboxOptions,
@@ -64,6 +74,8 @@ export interface KvStoreOptions
   readonly mayRelay?: (key: string, codecId: string) => boolean;
   /** Called with each decoded value of a peer, before it is merged. */
   readonly onReceived?: (key: string, value: AnyMergeable) => void;
+  /** Whether a change reaches the others without a broadcast. Default: none does. */
+  readonly isCarried?: (publication: Publication) => boolean;
   /** Called when a key was deleted: by a program on this member, or by another member. */
   readonly onDeleted: (key: string, isOwn: boolean) => void;
 }
@@ -168,7 +180,8 @@ export class KvStore {
     codec: Codec<T>,
     update: (current: T | undefined) => T | undefined,
   ): CasResult {
-    const version = this.#entries.get(key)?.version ?? 0;
+    const before = this.#entries.get(key);
+    const version = before?.version ?? 0;
     const current = this.read(key, codec);
     const next = update(current);
     if (next === undefined || next === current) return 'skipped';
@@ -200,7 +213,7 @@ export class KvStore {
         this.#budgets.keep(key);
         if (!this.#written.has(key)) this.#noteWrite(result.change, encoded);
         this.outbox.noteOwnChange(key);
-        this.#publish('local', result.change, encoded);
+        this.#publish(result.change, before, 'cas', encoded);
         return 'stored';
       case 'codecMismatch':
         throw new CodecMismatchError(key, result.storedCodecId, codec.id);
@@ -225,7 +238,8 @@ export class KvStore {
     if (result.type !== 'changed') return;
     this.#options.onDeleted(key, true);
     this.outbox.noteOwnChange(key);
-    this.#publish('gossip', result.change);
+    this.watchers.changed(key);
+    this.#broadcast('gossip', result.change);
   }
 
   /** Merges a pair that a peer sent. Never throws. `onSkipped` is told about items that cannot be used. */
@@ -270,10 +284,39 @@ export class KvStore {
       if (change.entry.deleted && stored?.deleted === false) {
         this.#options.onDeleted(pair.key, false);
       }
-      if (this.#options.mayRelay?.(pair.key, pair.codec) === false) this.watchers.changed(pair.key);
-      else this.#publish('gossip', change, encoded ?? encode(change));
+      this.#publish(change, stored, received.via, encoded ?? encode(change));
     }
     return result;
+  }
+
+  /**
+   * Raises the timestamps of the items that match a peer's heartbeats. Returns the ids of the other newer ones, or `undefined`
+   * if this member lacks the codec.
+   */
+  raise(
+    key: string,
+    heartbeats: readonly Heartbeat[],
+    via: 'vector' | 'push_pull',
+  ): readonly number[] | undefined {
+    const before = this.#entries.get(key);
+    if (before === undefined)
+      return this.codecs.hasHeartbeats ? heartbeats.map(({ id }) => id) : undefined;
+    if (before.deleted) return [];
+    const { codecId } = before;
+    const codec = this.codecs.get(codecId).heartbeats;
+    // A program's own codec for a ring can only merge whole items.
+    if (codec === undefined) return heartbeats.map(({ id }) => id);
+    const { change: value, missing } = codec.raise(before.value, heartbeats);
+    const write = value && { key, value, codecId, deleted: false, updateUnixMs: undefined };
+    const result = write && this.#entries.write(write, 0, this.#now());
+    if (result?.type === 'changed') this.#publish(result.change, before, via);
+    return missing;
+  }
+
+  /** An entry's value without its expired tombstones, and their number. */
+  unexpired(key: string, { value, codecId }: Entry): { value: AnyMergeable; removed: number } {
+    const limitUnixMs = this.#entries.tombstoneLimit({ key, value, codecId }, this.#now());
+    return limitUnixMs === undefined ? { value, removed: 0 } : value.removeTombstones(limitUnixMs);
   }
 
   /** Merges a value that this member saved earlier. Others get it by push/pull. False if there is no room for it. */
@@ -322,18 +365,27 @@ export class KvStore {
   /** All entries and then the encoded pairs in `more`, to be exchanged in a push/pull. K-9 */
   fullState(more: readonly Uint8Array[] = []): Uint8Array {
     const { metrics } = this.#options;
+    const state = this.#lastState.join(this.#pairsOf(this.shared()), more);
+    metrics.statePulls.inc();
+    metrics.statePullsBytes.inc(state.length);
+    return state;
+  }
+
+  /** The part of the full state that has these keys. */
+  partialState(keys: ReadonlySet<string>): Uint8Array {
+    return joinPairs([...this.#pairsOf(this.shared().filter(([key]) => keys.has(key))).values()]);
+  }
+
+  #pairsOf(entries: Iterable<readonly [string, Entry]>): ReadonlyMap<Entry, Uint8Array> {
     const pairs = new Map<Entry, Uint8Array>();
-    for (const [key, entry] of this.shared()) {
+    for (const [key, entry] of entries) {
       const bytes = this.#lastState.pairOf(entry) ?? this.encode(key, entry);
       if (bytes === undefined) continue;
       pairs.set(entry, bytes);
       this.#budgets.resize(key, bytes.length);
       this.#rememberSent(bytes, entry, []);
     }
-    const state = this.#lastState.join(pairs, more);
-    metrics.statePulls.inc();
-    metrics.statePullsBytes.inc(state.length);
-    return state;
+    return pairs;
   }
 
   /** The pair of an entry, with the whole value unless another is given. `undefined` if it cannot be encoded. */
@@ -385,10 +437,23 @@ export class KvStore {
     this.purge();
   }
 
-  /** Tells watchers about an accepted write, and queues the change for the other members. */
-  #publish(queue: QueueName, change: Change, encoded?: Uint8Array): void {
+  /** Tells watchers about an accepted write, and passes the change on to the other members. */
+  #publish(
+    change: Change,
+    before: Entry | undefined,
+    via: Publication['via'],
+    encoded?: Uint8Array,
+  ): void {
+    const { mayRelay, isCarried } = this.#options;
+    this.watchers.changed(change.key);
+    if (via !== 'cas' && mayRelay?.(change.key, change.entry.codecId) === false) return;
+    const broadcast = (): void =>
+      this.#broadcast(via === 'cas' ? 'local' : 'gossip', change, encoded);
+    if (isCarried?.({ change, before, via, broadcast }) !== true) broadcast();
+  }
+
+  #broadcast(queue: QueueName, change: Change, encoded?: Uint8Array): void {
     const { key, entry, items } = change;
-    this.watchers.changed(key);
     if (queue === 'local' && this.outbox.isLeaving) {
       const { log } = this.#options.runtime;
       log.warn({ key }, 'own change is not gossiped: this node is leaving');

@@ -4,9 +4,11 @@ import { checkOptions, MlError } from '@ml/runtime';
 import { ProtobufReader, ProtobufWriter, snappyDecode, snappyEncode } from '@ml/wire';
 import { isRingBlock } from '../options.ts';
 import { RingDesc } from './desc.ts';
+import { canonicalRing, ringHeartbeats } from './heartbeats.ts';
 import { emptyFields, InstanceDesc, isReplaced } from './instance.ts';
 import { STATE_CODES } from './instance-state.ts';
 import { Tokens } from './tokens.ts';
+import { writeInstance } from './write-instance.ts';
 
 /** The largest ring that is decoded, in bytes: 64 MiB, which is about 25,000 instances with 512 tokens each. */
 export const MAX_RING_BYTES: number = 64 * 1024 * 1024;
@@ -43,6 +45,8 @@ export function createRingCodec(options: RingCodecOptions = {}): Codec<RingDesc>
   if (!isRingBlock(options)) checkOptions('createRingCodec', options, { maxInstances });
   return {
     id: CODEC_ID,
+    heartbeats: ringHeartbeats,
+    canonical: canonicalRing,
 
     encode: (ring) => {
       const plain = encodeRingDesc(ring, scratch);
@@ -127,23 +131,6 @@ function decodeRingDesc(
   }
   const isKnown = unchanged === known.size && unchanged === instances.length;
   return { ring: isKnown ? known : RingDesc.of(instances), skipped };
-}
-
-function writeInstance(writer: ProtobufWriter, instance: InstanceDesc): void {
-  writer
-    .text(1, instance.addr)
-    .int64(2, instance.heartbeatUnixS)
-    .int64(3, instance.stateCode)
-    .uint32s(6, instance.tokens.values)
-    .text(7, instance.zone)
-    .int64(8, instance.registeredUnixS)
-    .text(9, instance.encodedId)
-    .int64(10, instance.readOnlyUpdatedUnixS)
-    .bool(11, instance.readOnly);
-  for (const [component, version] of instance.versions) {
-    writer.message(12, () => writer.uint64(1, component, true).uint64(2, version, true));
-  }
-  writer.raw(instance.unknownFields);
 }
 
 /** The id in a map entry. It may come after the instance. */

@@ -169,7 +169,8 @@ export function hasSameTopology(a: InstanceDesc, b: InstanceDesc): boolean {
     a.readOnly === b.readOnly &&
     a.readOnlyUpdatedUnixS === b.readOnlyUpdatedUnixS &&
     a.versions.size === b.versions.size &&
-    [...a.versions].every(([component, version]) => b.versions.get(component) === version) &&
+    (a.versions === b.versions ||
+      [...a.versions].every(([component, version]) => b.versions.get(component) === version)) &&
     a.tokens.equals(b.tokens)
   );
 }

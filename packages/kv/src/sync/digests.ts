@@ -1,0 +1,58 @@
+import { concatBytes, encodeUtf8, md5 } from '@ml/wire';
+import type { AnyMergeable } from '../codecs/mergeable.ts';
+import type { Entry } from '../store/entries.ts';
+import type { KvStore } from '../store/store.ts';
+
+interface Cached {
+  /** How many of the entry's tombstones had expired. */
+  readonly expired: number;
+  readonly digest: bigint | undefined;
+}
+
+/** A 64-bit digest of each key, which is computed again only after a write, or when a tombstone expires. K-82 */
+export class Digests {
+  readonly #store: KvStore;
+  readonly #cache = new WeakMap<Entry, Cached>();
+
+  constructor(store: KvStore) {
+    this.#store = store;
+  }
+
+  /** Deleted keys count as absent: members purge them at different times, and only one that has the key needs the mark. */
+  byKey(): ReadonlyMap<string, bigint> {
+    const digests = new Map<string, bigint>();
+    for (const [key, entry] of this.#store.shared()) {
+      const digest = entry.deleted ? undefined : this.#of(key, entry);
+      if (digest !== undefined) digests.set(key, digest);
+    }
+    return digests;
+  }
+
+  #of(key: string, entry: Entry): bigint | undefined {
+    // Only a write removes expired tombstones, so an old member has some that a new one never gets.
+    const { value, removed: expired } = this.#store.unexpired(key, entry);
+    let cached = this.#cache.get(entry);
+    if (cached?.expired !== expired) {
+      cached = { expired, digest: this.#compute(key, entry, value) };
+      this.#cache.set(entry, cached);
+    }
+    return cached.digest;
+  }
+
+  #compute(key: string, entry: Entry, value: AnyMergeable): bigint | undefined {
+    if (value.mergeContent().length === 0) return undefined;
+    const { codecId } = entry;
+    const content =
+      this.#store.codecs.get(codecId).canonical?.(value) ?? this.#store.encode(key, entry, value);
+    if (content === undefined) return undefined;
+    const hash = md5(concatBytes([encodeUtf8(JSON.stringify([key, codecId])), md5(content)]));
+    return new DataView(hash.buffer, hash.byteOffset).getBigUint64(0);
+  }
+}
+
+/** The digest of a whole store. */
+export function rootOf(digests: ReadonlyMap<string, bigint>): bigint {
+  let root = 0n;
+  for (const digest of digests.values()) root ^= digest;
+  return root;
+}

@@ -1,0 +1,179 @@
+/** Sync messages, which only our own stores exchange: the byte `ff`, and then a protobuf message. K-80 */
+import { ProtobufReader, ProtobufWriter, utf8Length, WireError } from '@ml/wire';
+import type { Heartbeat } from '../codecs/heartbeats.ts';
+
+/** No pair starts with it, as there is no wire type 7, and no full state, as its first pair would have 4 GB. */
+const MARK = 0xff;
+const HEARTBEAT_BYTES = 8;
+/** Upper bounds of what a timestamp's group, and a message with one vector, take beside their content. */
+const GROUP_BYTES = 20;
+const HEADER_BYTES = 40;
+/** Of each kind of repeated field in one message: as many as a full state can have pairs. */
+const MAX_ITEMS = 100_000;
+const NO_BYTES: Uint8Array = new Uint8Array(0);
+
+/** Heartbeats of the value under one key. */
+export interface Vector {
+  readonly key: string;
+  readonly heartbeats: readonly Heartbeat[];
+}
+
+/** A packet: a vector, or a request for the items that one has shown to be missing. */
+export interface VectorMessage extends Vector {
+  /** The sender's name. */
+  readonly from: string;
+  readonly periodMs: number;
+  readonly maxDelayMs: number;
+  /** For how much longer all members should broadcast heartbeats. */
+  readonly fallbackMs: number;
+  /** Ids. A message that has any is a request. */
+  readonly wanted: readonly number[];
+}
+
+/** The application's part of a push/pull. `digest-exchange.ts` says which step has which fields. */
+export interface DigestMessage {
+  /** The digest of the whole store. */
+  readonly root: bigint | undefined;
+  readonly digests: ReadonlyMap<string, bigint>;
+  readonly vectors: readonly Vector[];
+  /** Keys. */
+  readonly wanted: readonly string[];
+  /** Encoded as a full state. */
+  readonly pairs: Uint8Array;
+}
+
+export function isSyncMessage(bytes: Uint8Array): boolean {
+  return bytes[0] === MARK;
+}
+
+/** One or more packets of at most `maxBytes`, unless that leaves no room for a heartbeat. */
+export function encodeVectorMessage(message: VectorMessage, maxBytes: number): Uint8Array[] {
+  const { key, from, heartbeats } = message;
+  const roomBytes = maxBytes - HEADER_BYTES - utf8Length(key) - utf8Length(from);
+  return split(heartbeats, roomBytes).map((part) => {
+    const writer = markedWriter();
+    writer
+      .message(1, () => writeVector(writer, { key, heartbeats: part }))
+      .text(2, from)
+      .int64(3, Math.round(message.periodMs))
+      .int64(4, Math.round(message.maxDelayMs))
+      .int64(5, Math.round(message.fallbackMs));
+    for (const id of message.wanted) writer.int64(6, id >>> 0, true);
+    return writer.finish();
+  });
+}
+
+/** @throws {WireError} */
+export function decodeVectorMessage(bytes: Uint8Array): VectorMessage {
+  const reader = new ProtobufReader(bytes.subarray(1));
+  const wanted: number[] = [];
+  let vector: Vector = { key: '', heartbeats: [] };
+  let [from, periodMs, maxDelayMs, fallbackMs] = ['', 0, 0, 0];
+  while (reader.next()) {
+    if (reader.field === 1) vector = reader.message(() => readVector(reader));
+    else if (reader.field === 2) from = reader.text();
+    else if (reader.field === 3) periodMs = reader.uint32();
+    else if (reader.field === 4) maxDelayMs = reader.uint32();
+    else if (reader.field === 5) fallbackMs = reader.uint32();
+    else if (reader.field === 6) append(wanted, reader.int32());
+    else reader.skip();
+  }
+  return { from, periodMs, maxDelayMs, fallbackMs, wanted, ...vector };
+}
+
+export function encodeDigestMessage(message: Partial<DigestMessage>): Uint8Array {
+  const { root, digests = [], vectors = [], wanted = [], pairs = NO_BYTES } = message;
+  const writer = markedWriter();
+  if (root !== undefined) writer.uint64(1, root, true);
+  for (const [key, digest] of digests) writer.text(2, key, true).uint64(3, digest, true);
+  for (const vector of vectors) writer.message(4, () => writeVector(writer, vector));
+  for (const key of wanted) writer.text(5, key, true);
+  return writer.bytes(6, pairs).finish();
+}
+
+/** @throws {WireError} */
+export function decodeDigestMessage(bytes: Uint8Array): DigestMessage {
+  const reader = new ProtobufReader(bytes.subarray(1));
+  const digests: [string, bigint][] = [];
+  const vectors: Vector[] = [];
+  const wanted: string[] = [];
+  let root: bigint | undefined;
+  let [key, pairs] = ['', NO_BYTES];
+  const nextVector = (): Vector => reader.message(() => readVector(reader));
+  while (reader.next()) {
+    if (reader.field === 1) root = reader.uint64();
+    else if (reader.field === 2) key = reader.text();
+    else if (reader.field === 3) append(digests, [key, reader.uint64()]);
+    else if (reader.field === 4) append(vectors, nextVector());
+    else if (reader.field === 5) append(wanted, reader.text());
+    else if (reader.field === 6) pairs = reader.bytes();
+    else reader.skip();
+  }
+  return { root, digests: new Map(digests), vectors, wanted, pairs };
+}
+
+function markedWriter(): ProtobufWriter {
+  return new ProtobufWriter().raw(Uint8Array.of(MARK));
+}
+
+function split(heartbeats: readonly Heartbeat[], roomBytes: number): (readonly Heartbeat[])[] {
+  if (heartbeats.length * (HEARTBEAT_BYTES + GROUP_BYTES) <= roomBytes) return [heartbeats];
+  let part: Heartbeat[] = [];
+  const parts = [part];
+  let usedBytes = 0;
+  for (const one of heartbeats.toSorted((a, b) => a.timestamp - b.timestamp)) {
+    usedBytes += HEARTBEAT_BYTES + (one.timestamp === part.at(-1)?.timestamp ? 0 : GROUP_BYTES);
+    if (usedBytes > roomBytes && part.length > 0) {
+      part = [];
+      parts.push(part);
+      usedBytes = HEARTBEAT_BYTES + GROUP_BYTES;
+    }
+    part.push(one);
+  }
+  return parts;
+}
+
+/** A ring has few distinct timestamps. Each is written once, followed by the ids and checksums of its heartbeats. */
+function writeVector(writer: ProtobufWriter, { key, heartbeats }: Vector): void {
+  const groups = new Map<number, Heartbeat[]>();
+  for (const one of heartbeats) {
+    const group = groups.get(one.timestamp);
+    if (group === undefined) groups.set(one.timestamp, [one]);
+    else group.push(one);
+  }
+  const bytes = new Uint8Array(heartbeats.length * HEARTBEAT_BYTES);
+  const view = new DataView(bytes.buffer);
+  writer.text(1, key);
+  for (const [timestamp, group] of groups) {
+    let at = 0;
+    for (const { id, checksum } of group) {
+      view.setInt32(at, id);
+      view.setInt32(at + 4, checksum);
+      at += HEARTBEAT_BYTES;
+    }
+    writer.int64(2, timestamp, true).bytes(3, bytes.subarray(0, at));
+  }
+}
+
+function readVector(reader: ProtobufReader): Vector {
+  const heartbeats: Heartbeat[] = [];
+  let [key, timestamp] = ['', 0];
+  while (reader.next()) {
+    if (reader.field === 1) key = reader.text();
+    else if (reader.field === 2) timestamp = reader.int64();
+    else if (reader.field === 3) {
+      const { buffer, byteOffset, length } = reader.bytes();
+      if (length % HEARTBEAT_BYTES !== 0)
+        throw new WireError('bad_length', 'a vector ends within a heartbeat');
+      const view = new DataView(buffer, byteOffset, length);
+      for (let at = 0; at < length; at += HEARTBEAT_BYTES)
+        append(heartbeats, { id: view.getInt32(at), checksum: view.getInt32(at + 4), timestamp });
+    } else reader.skip();
+  }
+  return { key, heartbeats };
+}
+
+function append<T>(items: T[], item: T): void {
+  if (items.push(item) > MAX_ITEMS)
+    throw new WireError('bad_count', `a sync message repeats a field over ${MAX_ITEMS} times`);
+}

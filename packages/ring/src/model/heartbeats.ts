@@ -1,0 +1,100 @@
+import type { Heartbeat, HeartbeatCodec } from '@ml/kv';
+import { crc32, encodeUtf8, ProtobufWriter, sameBytes } from '@ml/wire';
+import { RingDesc } from './desc.ts';
+import { hasSameContent, InstanceDesc } from './instance.ts';
+import type { Layout } from './layout.ts';
+import type { Tokens } from './tokens.ts';
+import { writeInstance } from './write-instance.ts';
+
+interface Hashes extends Omit<Heartbeat, 'timestamp'> {
+  /** The entry that they were computed for. */
+  readonly instance: InstanceDesc;
+}
+
+/** All versions of an entry share their tokens, and all versions of a ring their layout, while only heartbeats change. */
+const hashesByTokens = new WeakMap<Tokens, Hashes>();
+const positionsByLayout = new WeakMap<Layout, ReadonlyMap<number, number | undefined>>();
+
+/** The entries of a ring as heartbeat vectors see them. K-81 */
+export const ringHeartbeats: HeartbeatCodec<RingDesc> = {
+  of: ({ instances }) =>
+    instances
+      .filter(({ isLeft }) => !isLeft)
+      .map((instance) => {
+        const { id, checksum } = hashesOf(instance);
+        return { id, checksum, timestamp: instance.heartbeatUnixS };
+      }),
+
+  raise(ring, heartbeats) {
+    const positions = positionsOf(ring);
+    const raised: InstanceDesc[] = [];
+    const missing: number[] = [];
+    for (const { id, checksum, timestamp } of heartbeats) {
+      const at = positions.get(id);
+      const own = at === undefined ? undefined : ring.instances[at];
+      if (timestamp <= (own?.heartbeatUnixS ?? 0)) continue;
+      if (own === undefined || own.isLeft || hashesOf(own).checksum !== checksum) missing.push(id);
+      else raised.push(withHeartbeat(own, timestamp));
+    }
+    return { change: raised.length === 0 ? undefined : RingDesc.of(raised), missing };
+  },
+
+  select: (ring, ids) => ring.filter((instance) => ids.has(idOf(instance))),
+};
+
+/**
+ * A ring without the timestamps that vectors carry. Of a tombstone only the time counts: a merge does not settle its other
+ * fields. R-10
+ */
+export function canonicalRing(ring: RingDesc): Uint8Array {
+  const positions = positionsOf(ring);
+  const writer = new ProtobufWriter();
+  for (const instance of ring.instances) {
+    const hashes = instance.isLeft ? undefined : hashesOf(instance);
+    writer.text(1, instance.id, true);
+    if (hashes !== undefined) writer.int64(2, hashes.checksum, true);
+    if (hashes === undefined || positions.get(hashes.id) === undefined)
+      writer.int64(3, instance.heartbeatUnixS);
+  }
+  return writer.finish();
+}
+
+/** By the hash of the id. Two ids with one hash have no position, so that their heartbeats are broadcast. */
+function positionsOf({ layout, instances }: RingDesc): ReadonlyMap<number, number | undefined> {
+  const known = positionsByLayout.get(layout);
+  if (known !== undefined) return known;
+  const positions = new Map<number, number | undefined>();
+  for (const [at, id] of instances.map(idOf).entries())
+    positions.set(id, positions.has(id) ? undefined : at);
+  positionsByLayout.set(layout, positions);
+  return positions;
+}
+
+function idOf({ id }: InstanceDesc): number {
+  return crc32(encodeUtf8(id)) | 0;
+}
+
+function hashesOf(instance: InstanceDesc): Hashes {
+  const known = hashesByTokens.get(instance.tokens);
+  if (known !== undefined && differInHeartbeatOnly(known.instance, instance)) return known;
+  const writer = new ProtobufWriter().text(1, instance.id);
+  // Go writes a map in any order.
+  const versions = new Map([...instance.versions].sort(([a], [b]) => Number(a - b)));
+  writeInstance(writer, { ...instance, versions, heartbeatUnixS: 0 });
+  const hashes = { instance, id: idOf(instance), checksum: crc32(writer.finish()) | 0 };
+  hashesByTokens.set(instance.tokens, hashes);
+  return hashes;
+}
+
+function differInHeartbeatOnly(a: InstanceDesc, b: InstanceDesc): boolean {
+  return (
+    hasSameContent(a, b) &&
+    a.encodedId === b.encodedId &&
+    (a.unknownFields === b.unknownFields || sameBytes(a.unknownFields, b.unknownFields))
+  );
+}
+
+/** Unlike `with()`, it keeps `encodedId`, and spreads no object. */
+function withHeartbeat(instance: InstanceDesc, heartbeatUnixS: number): InstanceDesc {
+  return Object.assign(new InstanceDesc(instance), { heartbeatUnixS });
+}
