@@ -1,6 +1,6 @@
 import { errorMessage } from '@ml/runtime';
 import { expect, test } from 'vitest';
-import { guaranteeSearch } from './search.ts';
+import { FIRST_MIXED_SEED, guaranteeSearch } from './search.ts';
 
 /** Seeds that have found a fault, each with the situation that it needs. */
 const REGRESSIONS = [
@@ -24,11 +24,16 @@ const REGRESSIONS = [
   51_595, // members leave just after another one's connections have gone silent
   62_324, // after a crash loop, most listed members have the newcomer's own address
   63_723, // a member of joinCluster() closes while silent connections make its peer seem busy
+  65_121, // a write just after 19 of 21 members have vanished, before any packet has failed
 ];
-const SEEDS = [...Array.from({ length: 16 }, (_, at) => at + 1), ...REGRESSIONS];
+const SEEDS = [
+  ...Array.from({ length: 16 }, (_, at) => at + 1),
+  ...Array.from({ length: 8 }, (_, at) => FIRST_MIXED_SEED + at),
+  ...REGRESSIONS,
+];
 
 test.each(SEEDS)('members, the store and rings keep their guarantees: seed %i', async (seed) => {
-  using search = guaranteeSearch({ firstSeed: seed, seeds: 1 });
+  using search = await guaranteeSearch({ firstSeed: seed, seeds: 1 });
   const found = await search.explorer.run(search.explorer.whole(seed));
   expect(found && errorMessage(found.error)).toBeUndefined();
 });

@@ -6,11 +6,11 @@ import { resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { errorMessage } from '@ml/runtime';
 import { stepLines } from '../../src/swarm/program/steps.ts';
-import { guaranteeSearch, setupOf } from './search.ts';
+import { FIRST_MIXED_SEED, guaranteeSearch, setupOf } from './search.ts';
 
 const { values } = parseArgs({
   options: {
-    'first-seed': { type: 'string', default: '1' },
+    'first-seed': { type: 'string', default: String(FIRST_MIXED_SEED) },
     seeds: { type: 'string', default: '100' },
     only: { type: 'string' },
     checkout: { type: 'string' },
@@ -22,9 +22,10 @@ const checkout = values.checkout && resolve(values.checkout);
 const [firstSeed, seeds] = [Number(values['first-seed']), Number(values.seeds)];
 const counts = new Map<string, number>();
 let failed = 0;
-using search = guaranteeSearch({ firstSeed, seeds }, checkout);
+using search = await guaranteeSearch({ firstSeed, seeds }, checkout);
 const chosen = values.only?.split(',').map(Number) ?? search.explorer.seeds;
-for (const seed of chosen) {
+for (const [done, seed] of chosen.entries()) {
+  if (done > 0 && done % 10 === 0) console.error(`${done} seeds so far, ${failed} failed`);
   const whole = await search.explorer.run(search.explorer.whole(seed));
   if (whole === undefined) continue;
   const { error, sim } = values.shrink ? await search.explorer.shrink(whole) : whole;

@@ -47,6 +47,7 @@ export const MEMBER_RULES: readonly Rule[] = [
       } = sample;
       const ready = views.filter(({ isReady }) => isReady).map(({ member }) => member);
       for (const one of network.processes.filter(isRunning)) {
+        if (Object(one.joins.kv).hasNoRing) continue;
         if (ready.includes(one) || !ready.some((other) => network.areConnected(one, other)))
           continue;
         yield wrong(`${one.owner.name} was not ready`, sample.network.isCalm ? JOIN_MS : START_MS);

@@ -1,9 +1,18 @@
 /** Runs worker.mjs through random schedules, with options that the seed draws, and judges every guarantee at every sample. */
-import { copyFileSync, mkdtempSync, realpathSync, rmSync, symlinkSync } from 'node:fs';
+import {
+  copyFileSync,
+  mkdirSync,
+  writeFileSync,
+  mkdtempSync,
+  realpathSync,
+  rmSync,
+  symlinkSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { seededRandom } from '@ml/runtime';
+import { builtRelease } from '../../../../interop/harness/releases.ts';
 import { Explorer } from '../../src/swarm/program/explore.ts';
 import { RING_RULES } from '../../src/swarm/program/guarantees/ring-rules.ts';
 import { GuaranteeWatch } from '../../src/swarm/program/guarantees/watch.ts';
@@ -16,6 +25,14 @@ const THIS_CHECKOUT = fileURLToPath(new URL('../../../..', import.meta.url));
 const RULES = [...RING_RULES, ...MEMBER_RULES, ...TASK_RULES];
 /** Long enough for the guarantees to be due again after the last fault. */
 const SETTLE_MS = 40_000;
+/** Lower seeds have only instances of this checkout, so that those which have found a fault keep their meaning. */
+export const FIRST_MIXED_SEED = 100_000;
+/** 0.5.0, the last release without heartbeat vectors and digests. */
+const OLD_RELEASE = '2cd70f14';
+/** The roles that a cluster draws from, see worker.mjs. `r` is an instance of the old release. */
+const MIXES = ['i', 'i', 'i', 'iio', 'iis', 'iiosn', 'iiir', 'iiiosnr'];
+const MAIN = `const { ROLE } = process.env;
+await import(ROLE === 'r' ? './released/worker.mjs' : './current/worker.mjs');`;
 
 /** The options of a seed. Large clusters are rare, as they take long. */
 export function setupOf(seed: number, hasOptions = true) {
@@ -30,29 +47,55 @@ export function setupOf(seed: number, hasOptions = true) {
     SECRET: pick(['', '', '', 'a-secret-that-only-this-simulation-has-0123456789']),
     PERSISTENT: String(random.int(8) > 0 || KIND === 'cluster' || !hasOptions),
   };
-  return { replicas, env };
+  if (seed < FIRST_MIXED_SEED) return { replicas, env: { ...env, ROLES: 'i' }, calmMs: 5000 };
+  const mix = [...pick(MIXES)];
+  // Replica n has role n, and the roles repeat. So those of a role come and go with the schedule.
+  const ROLES = `i${Array.from({ length: 9 }, () => pick(mix)).join('')}`;
+  const isLarge = random.int(200) === 0;
+  // Frequent writes would find broken connections before the heartbeats do.
+  const WRITE_MS = isLarge ? '40000' : pick(['3000', '40000', '40000']);
+  // By then, heartbeats travel in vectors.
+  return { replicas: isLarge ? 50 : replicas, env: { ...env, ROLES, WRITE_MS }, calmMs: 18_000 };
 }
 
 /**
  * An explorer whose property throws the violations of a run, a line for each, with the rule in brackets.
  * @param checkout a built checkout whose packages the worker imports. Release 0.4.0 lacks `persistentConnections`.
  */
-export function guaranteeSearch(
+export async function guaranteeSearch(
   options: { firstSeed: number; seeds: number },
   checkout = THIS_CHECKOUT,
 ) {
   const folder = mkdtempSync(join(realpathSync(tmpdir()), 'ml-guarantees-'));
-  const program = join(folder, 'worker.mjs');
-  copyFileSync(new URL('worker.mjs', import.meta.url), program);
-  symlinkSync(join(checkout, 'apps/sim/node_modules'), join(folder, 'node_modules'), 'junction');
+  const program = join(folder, 'main.mjs');
+  writeFileSync(program, MAIN);
+  const isMixed = options.firstSeed + options.seeds > FIRST_MIXED_SEED;
+  const checkouts = {
+    current: checkout,
+    released: isMixed ? await builtRelease(OLD_RELEASE) : checkout,
+  };
+  for (const [name, root] of Object.entries(checkouts)) {
+    mkdirSync(join(folder, name));
+    copyFileSync(new URL('worker.mjs', import.meta.url), join(folder, name, 'worker.mjs'));
+    symlinkSync(
+      join(root, 'apps/sim/node_modules'),
+      join(folder, name, 'node_modules'),
+      'junction',
+    );
+  }
   const explorer = new Explorer(
     { steps: 1, settle: SETTLE_MS, ...options },
     async ({ seed, live }) => {
-      const setup = setupOf(seed, checkout === THIS_CHECKOUT);
-      const { sim, started } = await prepareSimulation({ program, seed, ...setup });
+      const { replicas, env, calmMs } = setupOf(seed, checkout === THIS_CHECKOUT);
+      const { sim, started } = await prepareSimulation({
+        program,
+        seed,
+        replicas,
+        env: ({ index }) => ({ ...env, ROLE: env.ROLES.charAt(index % env.ROLES.length) }),
+      });
       const { violations } = new GuaranteeWatch(sim, RULES, false);
       await started;
-      await sim.advance(5000);
+      await sim.advance(calmMs);
       await live(sim);
       const lines = [...violations].map(([rule, { text }]) => `[${rule.text}] ${text}`);
       if (lines.length > 0) throw new Error(lines.join('\n'));

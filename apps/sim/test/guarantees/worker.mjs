@@ -1,10 +1,11 @@
-// A member that writes to the store every 3 s, and runs tasks as an instance of a ring. The environment chooses its options.
+// A member that writes to the store regularly, and runs tasks as an instance of a ring. The environment chooses its options.
+// ROLE makes it an observer of the ring (o), a store with only the ring's codec (s), or one without it (n).
 import { joinCluster } from '@ml/cluster';
 import { joinMemberlist } from '@ml/gossip/node';
 import { joinKv } from '@ml/kv/node';
 import { joinRing, ringCodec } from '@ml/ring';
 
-const { KIND, STOP, SECRET, JOIN, HOSTNAME, PERSISTENT } = process.env;
+const { KIND, STOP, SECRET, JOIN, HOSTNAME, PERSISTENT, ROLE, WRITE_MS = 3000 } = process.env;
 const options = {
   join: JOIN,
   ...(SECRET && { secret: SECRET }),
@@ -24,16 +25,22 @@ async function startMemberlist() {
 }
 
 async function startRing() {
-  const codecs = [ringCodec];
+  const codecs = ROLE === 'n' ? [] : [ringCodec];
   const cluster =
     KIND === 'cluster' ? await joinCluster({ label: 'work', codecs, ...options }) : undefined;
   const kv = cluster?.kv ?? (await joinKv({ codecs, ...options }));
-  const ring = await joinRing({ kv, name: 'workers' });
-  if (ring.runPerKey) runTasks(ring);
-  const writes = setInterval(() => kv.counter(`writes/${HOSTNAME}/${process.pid}`).add(1), 3000);
+  // member-rules.ts reads it.
+  kv.hasNoRing = ROLE === 's' || ROLE === 'n';
+  const mode = ROLE === 'o' ? 'observer' : 'member';
+  const ring = kv.hasNoRing ? undefined : await joinRing({ kv, name: 'workers', mode });
+  if (ring?.runPerKey && mode === 'member') runTasks(ring);
+  const writes = setInterval(
+    () => kv.counter(`writes/${HOSTNAME}/${process.pid}`).add(1),
+    Number(WRITE_MS),
+  );
   return async () => {
     clearInterval(writes);
-    await ring.close();
+    await ring?.close();
     if (STOP === 'leave') await (cluster ?? kv).leave();
     await (cluster ?? kv).close();
   };
