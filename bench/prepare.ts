@@ -7,5 +7,5 @@ import { buildGo, buildGoPeer } from './lib/go-peer.ts';
 
 compileWorkers();
 console.log(buildGoPeer(), await describeVersions());
-console.log(buildGo('cluster'), buildGo('mixed'));
+console.log(buildGo('cluster'), buildGo('mixed'), buildGo('ckit'));
 console.log(await goBinary('hashicorp'), await nodeBinary(24));

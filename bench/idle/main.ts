@@ -1,9 +1,9 @@
 /** What an idle member costs its process, in a cluster of twenty with default options: `npx tsx bench/idle/main.ts`. */
 import { spawn } from 'node:child_process';
-import { readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { compileWorkers } from '../lib/compile.ts';
 import { MemberProcess, untilTogether } from '../lib/members.ts';
+import { cpuMs, memoryMiB } from '../lib/process-usage.ts';
 import { sized } from '../lib/quick.ts';
 import { writeFigures } from '../lib/report.ts';
 
@@ -11,20 +11,6 @@ const MEMBERS = sized(20, 2);
 /** A process that has just started is still compiling. */
 const WARM_MS = sized(60_000, 0);
 const WINDOW_MS = sized(60_000, 1000);
-/** Linux counts CPU time in these. */
-const TICK_MS = 10;
-
-function cpuMs(pid: number): number {
-  const [, fields = ''] = readFileSync(`/proc/${pid}/stat`, 'utf8').split(') ');
-  const [user, system] = fields.split(' ').slice(11);
-  return (Number(user) + Number(system)) * TICK_MS;
-}
-
-/** Without the pages of the program file, which all processes share. */
-function memoryMiB(pid: number): number {
-  const status = readFileSync(`/proc/${pid}/status`, 'utf8');
-  return Number(/^RssAnon:\s*(\d+) kB/m.exec(status)?.[1]) / 1024;
-}
 
 function mean(values: readonly number[]): number {
   return values.reduce((sum, value) => sum + value, 0) / values.length;

@@ -7,11 +7,12 @@ const binaryOf = (name: string): string =>
   fileURLToPath(new URL(`../.build/go/${name}`, import.meta.url));
 
 /** Builds a program of bench/go, if its sources changed, and returns its path. */
-export function buildGo(name: 'peer' | 'cluster' | 'mixed'): string {
+export function buildGo(name: 'peer' | 'cluster' | 'mixed' | 'ckit'): string {
   // The flags of the interop tests, so that both share Go's cache.
   const args = ['build', '-trimpath', '-buildvcs=false', '-o', binaryOf(name)];
-  execFileSync('go', [...args, name === 'peer' ? '.' : `./${name}`], {
-    cwd: source,
+  execFileSync('go', args, {
+    // ckit has a module of its own, as it needs another memberlist than dskit.
+    cwd: name === 'peer' ? source : `${source}/${name}`,
     stdio: 'inherit',
   });
   return binaryOf(name);
