@@ -2,7 +2,7 @@ import { noMetrics, type Registerer } from '@ml/metrics';
 import type { Clock } from '@ml/runtime';
 import { sameBytes } from '@ml/wire';
 import { CLOCK_TOLERANCE_MS } from './lookup/freshness.ts';
-import { HeartbeatArrivals } from './lookup/heartbeat-arrivals.ts';
+import { SeenHeartbeats } from './lookup/seen-heartbeats.ts';
 import { type KeyHealth, keyHealthOf, neededOf } from './lookup/key-health.ts';
 import { type KeyWalk, walkOf } from './lookup/key-walk.ts';
 import { replicasOf } from './lookup/lookup.ts';
@@ -62,7 +62,7 @@ export class RingInspection {
     const tolerance = options.arrivalClock && {
       maxHeartbeatAheadMs: CLOCK_TOLERANCE_MS,
       maxHeartbeatBehindMs: CLOCK_TOLERANCE_MS,
-      arrivals: new HeartbeatArrivals(options.arrivalClock, CLOCK_TOLERANCE_MS),
+      arrivals: new SeenHeartbeats(options.arrivalClock, CLOCK_TOLERANCE_MS),
     };
     const view = RingView.of(desc, { ...tolerance, ...options }, nowUnixMs);
     return new RingInspection(view, { operation });

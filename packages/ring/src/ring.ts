@@ -13,7 +13,7 @@ import {
 import { KeyFollower } from './follow-key.ts';
 import { strategyOf } from './legacy/strategy.ts';
 import { RingOptionsError } from './lookup/errors.ts';
-import { HeartbeatArrivals } from './lookup/heartbeat-arrivals.ts';
+import { SeenHeartbeats } from './lookup/seen-heartbeats.ts';
 import { HeartbeatClock } from './lookup/heartbeat-clock.ts';
 import type { HeartbeatPace } from './lookup/heartbeat-pace.ts';
 import type { OwnerTable } from './lookup/owner-table.ts';
@@ -180,7 +180,7 @@ export class WatchedRing extends ViewReader implements Ring {
     const { config, runtime, strategy = quorumStrategy } = options;
     const { maxHeartbeatBehindMs: toleranceMs } = config;
     const arrivals =
-      toleranceMs === undefined ? undefined : new HeartbeatArrivals(runtime.clock, toleranceMs);
+      toleranceMs === undefined ? undefined : new SeenHeartbeats(runtime.clock, toleranceMs);
     const settings = { ...config, strategy, arrivals, pace };
     const current = { view: RingView.of(RingDesc.empty, settings) };
     const { behindMs = () => 0 } = options.client;

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { HeartbeatArrivals } from '../src/lookup/heartbeat-arrivals.ts';
+import { SeenHeartbeats } from '../src/lookup/seen-heartbeats.ts';
 import { Read, Write } from '../src/lookup/operation.ts';
 import { RingView } from '../src/lookup/view.ts';
 import { allHealthy } from '../src/lookup/whole-ring.ts';
@@ -39,7 +39,7 @@ describe('an instance whose heartbeat is years ahead', () => {
   });
 
   test('has half the timeout at first, and all of it from its second heartbeat, if arrivals are known', () => {
-    const arrivals = new HeartbeatArrivals({ now: () => 0 }, 3000);
+    const arrivals = new SeenHeartbeats({ now: () => 0 }, 3000);
     const view = RingView.of(ring, { ...options, arrivals }, nowMs);
     expect(healthy(view, 30_000)).toEqual(['sane', 'wild']);
     expect(healthy(view, 30_001)).toEqual(['sane']);

@@ -8,7 +8,7 @@ import {
 import type { RingDesc } from '../model/desc.ts';
 import type { InstanceDesc } from '../model/instance.ts';
 import { POSITIVE_INTEGER, REFUSAL } from '../option-rules.ts';
-import { SeenHeartbeats } from './seen-heartbeats.ts';
+import { Silences } from './silences.ts';
 
 /** How many decisions are kept. */
 const MAX_EVENTS = 100;
@@ -91,7 +91,8 @@ export function createAutoForget(options: AutoForgetOptions): RecordedAutoForget
   );
   checkValues(options);
   const events: AutoForgetEvent[] = [];
-  const heartbeats = new SeenHeartbeats({
+  const heartbeats = new Silences({
+    clock: options.runtime.clock,
     instanceId: options.instanceId,
     heartbeatTimeoutMs: options.heartbeatTimeoutMs,
     overdueAfterMs: (options.timeouts ?? DEFAULT_TIMEOUTS) * options.heartbeatTimeoutMs,
@@ -107,7 +108,7 @@ export function createAutoForget(options: AutoForgetOptions): RecordedAutoForget
       return [...events];
     },
     forget: (ring, nowUnixMs) => {
-      heartbeats.see(ring, { nowMs: options.runtime.clock.now(), nowUnixMs });
+      heartbeats.see(ring, nowUnixMs);
       const event = decide({ ring, heartbeats, nowUnixMs }, options);
       if (event !== undefined) record(event);
       if (event?.type !== 'forgotten' || event.dryRun) return ring;
@@ -146,7 +147,7 @@ function checkValues(options: AutoForgetOptions): void {
 function decide(
   seen: {
     readonly ring: RingDesc;
-    readonly heartbeats: SeenHeartbeats;
+    readonly heartbeats: Silences;
     readonly nowUnixMs: number;
   },
   options: AutoForgetOptions,

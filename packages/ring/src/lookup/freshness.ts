@@ -1,6 +1,6 @@
 import { RingDesc } from '../model/desc.ts';
 import type { InstanceDesc } from '../model/instance.ts';
-import type { HeartbeatArrivals } from './heartbeat-arrivals.ts';
+import type { SeenHeartbeats } from './seen-heartbeats.ts';
 import type { HeartbeatPace } from './heartbeat-pace.ts';
 
 /** Default of {@link FreshnessOptions.maxHeartbeatAheadMs}. */
@@ -27,7 +27,7 @@ export interface FreshnessOptions {
 
 /** Only a ring that watches its key knows when heartbeats arrive. */
 interface WithArrivals {
-  readonly arrivals?: HeartbeatArrivals | undefined;
+  readonly arrivals?: SeenHeartbeats | undefined;
   /** Replaces the configured timeout. */
   readonly pace?: HeartbeatPace | undefined;
 }
@@ -65,7 +65,7 @@ export class Freshness {
   ): Freshness {
     const { arrivals, pace } = this.#options;
     arrivals?.note(changed, instances, this.timeoutMs);
-    const heartbeatTimeoutMs = pace?.note(changed, instances) ?? this.timeoutMs;
+    const heartbeatTimeoutMs = (arrivals && pace?.timeoutMs(arrivals, instances)) ?? this.timeoutMs;
     const hasSameTimeout = pace === undefined || heartbeatTimeoutMs === this.timeoutMs;
     const options = hasSameTimeout ? this.#options : { ...this.#options, heartbeatTimeoutMs };
     const isOdd = (instance: InstanceDesc): boolean =>
