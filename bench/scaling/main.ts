@@ -1,5 +1,5 @@
 /** What an idle ring and an idle store cost, beside ckit and 0.5.0: `npx tsx bench/scaling/main.ts`. Needs root and Go. */
-import { spawn } from 'node:child_process';
+import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -35,18 +35,33 @@ const released = await programOnRelease(
   fileURLToPath(new URL('../.build', import.meta.url)),
 );
 const ckit = buildGo('ckit');
+const children: ChildProcess[] = [];
+process.once('exit', () => {
+  for (const child of children) child.kill('SIGKILL');
+});
 const rows: { readonly size: number; readonly text: string }[] = [];
+/** Resolves when the clusters so far have formed. Forming takes much CPU time, so they take turns. */
+let formed: Promise<unknown> = Promise.resolve();
+
+async function start(command: readonly string[]): Promise<ChildProcess> {
+  const args = ['--net', 'sh', '-c', 'ip link set lo up && exec "$@"', 'sh', ...command];
+  const child = spawn('unshare', args, { stdio: ['ignore', 'pipe', 'inherit'] });
+  children.push(child);
+  await once(child.stdout, 'data', { signal: AbortSignal.timeout(300_000) });
+  return child;
+}
 
 /** Runs a cluster in a new network namespace, and adds its row to the table. */
 async function measure(what: string, size: number, ...command: readonly string[]) {
-  const args = ['--net', 'sh', '-c', 'ip link set lo up && exec "$@"', 'sh', ...command, `${size}`];
-  const child = spawn('unshare', args, { stdio: ['ignore', 'pipe', 'inherit'] });
+  const starting = formed.then(() => start([...command, `${size}`]));
+  formed = starting;
+  const child = await starting;
   const { pid = 0 } = child;
   const read = (file: string, pattern: RegExp): number =>
     Number(pattern.exec(readFileSync(`/proc/${pid}/net/${file}`, 'utf8'))?.[1]);
   const carried = (): number => read('dev', /lo:\s*(\d+)/);
   try {
-    await once(child.stdout, 'data', { signal: AbortSignal.timeout(300_000) });
+    await formed;
     await sleep(WARM_MS);
     const before = { bytes: carried(), cpuMs: cpuMs(pid) };
     await sleep(WINDOW_MS);

@@ -33,6 +33,7 @@ func main() {
 			log.Fatal(err)
 		}
 		nodes = append(nodes, node)
+		time.Sleep(time.Second / 4)
 		if seeds == nil {
 			seeds = []string{socket.Addr().String()}
 		}
@@ -61,5 +62,11 @@ func participate(name string, socket net.Listener, seeds []string) (*ckit.Node, 
 	if err := node.Start(seeds); err != nil {
 		return nil, err
 	}
-	return node, node.ChangeState(context.Background(), peer.StateParticipant)
+	// The call returns only when gossip has spread the change.
+	go func() {
+		if err := node.ChangeState(context.Background(), peer.StateParticipant); err != nil {
+			log.Fatal(err)
+		}
+	}()
+	return node, nil
 }

@@ -27,8 +27,8 @@ export interface Memberlist extends AsyncDisposable {
    * Silence in that time is not the fault of another member. G-78
    */
   readonly behindMs: number;
-  /** Whether this member sees no sign of a fault: nobody is suspect, busy or recently dead, and no packets or probes fail. */
-  readonly isCalm?: boolean;
+  /** Whether this member sees no fault: it keeps up, nobody is suspect or recently dead, and `peers` take packets promptly. */
+  isCalm?(peers: readonly Member[]): boolean;
   /** Number of members that are alive or suspect, this one included. */
   readonly memberCount: number;
   /** Aborts when the memberlist is closed. */

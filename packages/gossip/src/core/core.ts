@@ -308,12 +308,18 @@ export class GossipCore {
   }
 
   /** As `Memberlist.isCalm`. */
-  isCalm(now: number): boolean {
+  isCalm(now: number, peers: readonly Member[]): boolean {
     const { members, config, isFailing, liveness } = this.#context;
-    if (this.healthScore > 0 || !this.isReachable) return false;
-    return members.all().every(({ state, identity, changedAt }) => {
-      if (state === 'alive') return !isFailing(identity.address) && liveness(identity) !== 'slow';
-      return state === 'left' || (state === 'dead' && now - changedAt > config.gossipToTheDeadMs);
+    if (this.healthScore > 0 || !this.isReachable || members.count('suspect') > 0) return false;
+    const since = now - config.gossipToTheDeadMs;
+    if (
+      members.count('dead') > 0 &&
+      members.all().some(({ state, changedAt }) => state === 'dead' && changedAt >= since)
+    )
+      return false;
+    return peers.every(({ name, address }) => {
+      const entry = members.find(name);
+      return entry !== undefined && !isFailing(address) && liveness(entry.identity) !== 'slow';
     });
   }
 

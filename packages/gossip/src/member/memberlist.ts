@@ -171,8 +171,8 @@ class OpenMemberlist implements Memberlist {
     return this.#driver.lag.behindMs;
   }
 
-  get isCalm(): boolean {
-    return this.behindMs === 0 && this.#core.isCalm(this.#options.runtime.clock.now());
+  isCalm(peers: readonly Member[]): boolean {
+    return this.behindMs === 0 && this.#core.isCalm(this.#options.runtime.clock.now(), peers);
   }
 
   get memberCount(): number {

@@ -6,6 +6,7 @@ import type { AllKvOptions, KvEvent } from '../gossip/options.ts';
 import { checkKey } from '../store/key.ts';
 import type { KvStore, Publication } from '../store/store.ts';
 import { decodeVectorMessage, encodeVectorMessage, type VectorMessage } from './messages.ts';
+import { understandsSync } from './protocol.ts';
 import {
   MAX_DELAY_MS,
   MAX_WANTED,
@@ -112,6 +113,7 @@ export class Vectors implements Disposable {
   /** Until all members have heard of a change among them, their routes do not fit together. */
   onEvent({ type }: KvEvent): void {
     if (type === 'updated' || type === 'rejoined') return;
+    this.#route = [];
     this.#routeUntil = Number.NEGATIVE_INFINITY;
     for (const gossiper of this.#gossipers.values()) gossiper.fallBack('the members have changed');
   }
@@ -122,13 +124,16 @@ export class Vectors implements Disposable {
     this.#gossipers.clear();
   }
 
+  /** The route. Empty if any member does not understand vectors. */
   #peers(): readonly Member[] {
     const memberlist = this.#parts.memberlist();
-    if (memberlist === undefined || memberlist.closed.aborted) return [];
+    if (memberlist === undefined) return [];
     const now = this.#options.runtime.clock.now();
     // A member that restarts under its name can come back as another release, and that causes no event.
     if (now >= this.#routeUntil) {
-      this.#route = vectorRoute(memberlist);
+      const members = memberlist.members();
+      if (!members.every(understandsSync)) this.#route = [];
+      else if (this.#route.length === 0) this.#route = vectorRoute(members, memberlist.self);
       this.#routeUntil = now + MAX_DELAY_MS;
     }
     return this.#route;
@@ -141,8 +146,9 @@ export class Vectors implements Disposable {
     const context: VectorContext = {
       runtime: this.#options.runtime,
       route: () => this.#peers(),
-      isCalm: () => this.#peers().length > 0 && memberlist()?.isCalm === true,
+      isCalm: () => this.#peers().length > 0 && memberlist()?.isCalm?.(this.#route) === true,
       send: (to, fields) => {
+        if (memberlist()?.closed.aborted) return;
         const message = { key, from: memberlist()?.self.name ?? '', ...fields };
         for (const bytes of encodeVectorMessage(message, this.#maxBytes))
           memberlist()?.sendBestEffort(to, bytes);

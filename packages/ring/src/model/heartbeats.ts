@@ -27,16 +27,18 @@ export const ringHeartbeats: HeartbeatCodec<RingDesc> = {
 
   raise(ring, heartbeats) {
     const positions = positionsOf(ring);
-    const raised: InstanceDesc[] = [];
+    // By position, which spares sorting them by id.
+    const raised = new Array<InstanceDesc | undefined>(ring.size);
     const missing: number[] = [];
     for (const { id, checksum, timestamp } of heartbeats) {
-      const at = positions.get(id);
-      const own = at === undefined ? undefined : ring.instances[at];
+      const at = positions.get(id) ?? -1;
+      const own = at < 0 ? undefined : ring.instances[at];
       if (timestamp <= (own?.heartbeatUnixS ?? 0)) continue;
       if (own === undefined || own.isLeft || hashesOf(own).checksum !== checksum) missing.push(id);
-      else raised.push(withHeartbeat(own, timestamp));
+      else raised[at] = withHeartbeat(own, timestamp);
     }
-    return { change: raised.length === 0 ? undefined : RingDesc.of(raised), missing };
+    const change = raised.filter((one) => one !== undefined);
+    return { change: change.length === 0 ? undefined : RingDesc.of(change), missing };
   },
 
   select: (ring, ids) => ring.filter((instance) => ids.has(idOf(instance))),
