@@ -1,3 +1,4 @@
+import { gossipPresets } from '@ml/gossip';
 import { noMetrics } from '@ml/metrics';
 import { assert, LimitedLog, MlError, type Random, silentLogger } from '@ml/runtime';
 import { sameBytes } from '@ml/wire';
@@ -8,11 +9,10 @@ import { memberlistKvDefaults } from '../src/gossip/options.ts';
 import { jsonLww, LwwMap } from '../src/index.ts';
 import { kvMetrics } from '../src/metrics.ts';
 import { usageStatsCodec, versionsCodec } from '../src/pyroscope.ts';
+import { KvStore } from '../src/store/store.ts';
 import { DigestExchange } from '../src/sync/digest-exchange.ts';
 import { encodeDigestMessage, encodeVectorMessage } from '../src/sync/messages.ts';
 import { Vectors } from '../src/sync/vectors.ts';
-import { gossipPresets } from '@ml/gossip';
-import { KvStore } from '../src/store/store.ts';
 import { fromHex } from '../test/support/bytes.ts';
 import { vectorFile } from '../test/support/vectors.ts';
 

@@ -13,7 +13,6 @@ import {
 import { KeyFollower } from './follow-key.ts';
 import { strategyOf } from './legacy/strategy.ts';
 import { RingOptionsError } from './lookup/errors.ts';
-import { SeenHeartbeats } from './lookup/seen-heartbeats.ts';
 import { HeartbeatClock } from './lookup/heartbeat-clock.ts';
 import type { HeartbeatPace } from './lookup/heartbeat-pace.ts';
 import type { OwnerTable } from './lookup/owner-table.ts';
@@ -22,6 +21,7 @@ import {
   quorumStrategy,
   type ReplicationStrategy,
 } from './lookup/replication-strategy.ts';
+import { SeenHeartbeats } from './lookup/seen-heartbeats.ts';
 import { RingView, type ViewOptions } from './lookup/view.ts';
 import { registerRingMetrics } from './metrics.ts';
 import { RingDesc } from './model/desc.ts';

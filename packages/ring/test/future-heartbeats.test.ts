@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { SeenHeartbeats } from '../src/lookup/seen-heartbeats.ts';
 import { Read, Write } from '../src/lookup/operation.ts';
+import { SeenHeartbeats } from '../src/lookup/seen-heartbeats.ts';
 import { RingView } from '../src/lookup/view.ts';
 import { allHealthy } from '../src/lookup/whole-ring.ts';
 import { RingDesc } from '../src/model/desc.ts';

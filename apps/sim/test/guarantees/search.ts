@@ -2,11 +2,11 @@
 import {
   copyFileSync,
   mkdirSync,
-  writeFileSync,
   mkdtempSync,
   realpathSync,
   rmSync,
   symlinkSync,
+  writeFileSync,
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

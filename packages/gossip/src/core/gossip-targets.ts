@@ -112,11 +112,15 @@ export class GossipTargets {
       hasDatagrams ||
       members.live <= MAX_DIALLED ||
       (keepsConnections(self) && keepsConnections(identity));
-    return [...targets, ...this.besides(targets, isCheap)];
+    return [...targets, ...this.besides(targets, MAX_ADDED, isCheap)];
   }
 
   /** Live members that take packets, other than the targets. */
-  besides(targets: readonly MemberEntry[], counts: Filter = () => true): readonly MemberEntry[] {
+  besides(
+    targets: readonly MemberEntry[],
+    limit: number,
+    counts: Filter = () => true,
+  ): readonly MemberEntry[] {
     const { allows } = this.#router.route();
     const isAdded: Filter = (entry) =>
       entry !== this.#membership.ownEntry &&
@@ -125,7 +129,7 @@ export class GossipTargets {
       counts(entry) &&
       allows(entry) &&
       this.#takesPackets(entry);
-    return this.#context.members.sample(MAX_ADDED, isAdded);
+    return this.#context.members.sample(limit, isAdded);
   }
 
   #listens(now: number, entry: MemberEntry): boolean {

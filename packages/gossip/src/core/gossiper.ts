@@ -19,6 +19,8 @@ const BURST_NEIGHBOURS = 2;
 const PACED_INTERVALS = { unsent: 1 / 3, retransmits: 5 } as const;
 /** In a larger cluster, those that get a flush relay it. */
 const MAX_FLUSH_TARGETS = 32;
+/** Few of them may be left. Those that fail are no longer counted as targets, so this does not recur. G-86 */
+const MAX_RESEND_TARGETS = 256;
 
 /**
  * What the application has to send, as far as the core knows:
@@ -202,7 +204,8 @@ export class Gossiper {
     if (delegates.delegate?.toleratesLoss !== true || all.length >= members.live - 1) return;
     const resend = this.#outbox.resender();
     watchForLoss(this.#context, now, counted, (lostAt) => {
-      for (const { identity } of this.#targets.besides(all)) resend(lostAt, identity);
+      for (const { identity } of this.#targets.besides(all, MAX_RESEND_TARGETS))
+        resend(lostAt, identity);
     });
   }
 

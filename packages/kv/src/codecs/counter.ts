@@ -1,10 +1,10 @@
 import { CodecError } from '../errors.ts';
-import { sortedLines } from './sorted-lines.ts';
 import type { Codec } from './codec.ts';
 import { EMPTY_TABLE, type ItemTable } from './item-table.ts';
 import { parseJsonObject } from './json-object.ts';
 import type { Mergeable, MergeOutcome } from './mergeable.ts';
 import { checkSize, DEFAULT_MAX_VALUE_BYTES } from './protobuf.ts';
+import { sortedLines } from './sorted-lines.ts';
 
 const ID = 'counter';
 

@@ -1,12 +1,12 @@
 import { checkOptions, errorMessage, isRecord, synchronous } from '@ml/runtime';
 import { CodecError } from '../errors.ts';
-import { sortedLines } from './sorted-lines.ts';
 import type { Codec, OnSkipped } from './codec.ts';
 import { EMPTY_TABLE, type ItemTable } from './item-table.ts';
 import { type JsonObject, parseJsonObject } from './json-object.ts';
 import { isRefused, jsonOf, type LwwItem, writtenItem, writtenOf } from './lww-item.ts';
 import { LwwMap, mapOf, tableOf } from './lww-map.ts';
 import { checkSize, DEFAULT_MAX_VALUE_BYTES } from './protobuf.ts';
+import { sortedLines } from './sorted-lines.ts';
 
 /** Makes a `T` of one JSON value, or throws. A zod schema works. */
 export interface ValueSchema<T> {

@@ -20,8 +20,11 @@ type Pace = Pick<HeartbeatWriter, 'periodMs' | 'maxDelayMs'>;
 export interface VectorContext {
   readonly runtime: Runtime;
   route(): readonly Member[];
+  memberCount(): number;
   isCalm(): boolean;
   send(to: Member, message: Omit<VectorMessage, 'key' | 'from'>): void;
+  /** Sends the queued broadcasts to many members at once. G-82 */
+  flush(): void;
   /** Called when nobody writes heartbeats any more. */
   onIdle(): void;
 }
@@ -114,9 +117,13 @@ export class VectorGossiper implements Disposable {
     return FALLBACK_DELAYS * this.#pace.maxDelayMs;
   }
 
-  /** A heartbeat waits for up to one slot, and then needs one for each member of the route. */
+  /**
+   * A heartbeat waits for up to one slot, and then needs one for each member of the route. Among three members its author
+   * reaches both others itself, so that two slots and a margin are enough.
+   */
   get #slotMs(): number {
-    return this.#pace.maxDelayMs / (this.#context.route().length + 1);
+    const slots = this.#context.memberCount() === 3 ? 2.2 : this.#context.route().length + 1;
+    return this.#pace.maxDelayMs / slots;
   }
 
   /** Slots follow the wall clock, so that all members use the same distance at a time. Wrong clocks only add some delay. */
@@ -137,7 +144,12 @@ export class VectorGossiper implements Disposable {
     }
     this.#schedule();
     const fault = this.#fault();
-    if (fault !== undefined) this.fallBack(fault);
+    if (fault !== undefined) {
+      const hasHeldBack = this.#broadcastOwn !== undefined;
+      this.fallBack(fault);
+      // Finding the fault has used up part of the timeout, and after a mass loss a few random targets may all be gone.
+      if (hasHeldBack) this.#context.flush();
+    }
     const route = this.#context.route();
     const to = route.at(slot % route.length);
     if (to === undefined) return;

@@ -146,6 +146,7 @@ export class Vectors implements Disposable {
     const context: VectorContext = {
       runtime: this.#options.runtime,
       route: () => this.#peers(),
+      memberCount: () => memberlist()?.memberCount ?? 1,
       isCalm: () => this.#peers().length > 0 && memberlist()?.isCalm?.(this.#route) === true,
       send: (to, fields) => {
         if (memberlist()?.closed.aborted) return;
@@ -153,6 +154,7 @@ export class Vectors implements Disposable {
         for (const bytes of encodeVectorMessage(message, this.#maxBytes))
           memberlist()?.sendBestEffort(to, bytes);
       },
+      flush: () => memberlist()?.wakeGossip({ toAll: true }),
       onIdle: () => this.#gossipers.delete(key),
     };
     const gossiper = new VectorGossiper(context, pace);

@@ -64,7 +64,9 @@ export class Silences {
     const seen = this.#seen.get(id);
     if (seen === undefined) return 0;
     const seenMs = this.#options.clock.now() - seen.at;
-    return seenMs > this.#options.heartbeatTimeoutMs ? seenMs + (this.#firstAgesMs.get(seen) ?? 0) : seenMs;
+    return seenMs > this.#options.heartbeatTimeoutMs
+      ? seenMs + (this.#firstAgesMs.get(seen) ?? 0)
+      : seenMs;
   }
 
   /** How long we have known an instance to be overdue; `undefined` if it is not. */

@@ -1,7 +1,7 @@
 import { RingDesc } from '../model/desc.ts';
 import type { InstanceDesc } from '../model/instance.ts';
-import type { SeenHeartbeats } from './seen-heartbeats.ts';
 import type { HeartbeatPace } from './heartbeat-pace.ts';
+import type { SeenHeartbeats } from './seen-heartbeats.ts';
 
 /** Default of {@link FreshnessOptions.maxHeartbeatAheadMs}. */
 export const MAX_HEARTBEAT_AHEAD_MS = 3_600_000;

@@ -24,10 +24,10 @@ export function vectorCluster(seed = 1, options = {}) {
     const [name, host] = [`i${all.length}`, `10.0.0.${all.length + 1}`];
     const node = runtime.node(name, { clockSkewMs });
     const transport = network.transport({ host, port: 7946 });
-    const one = { name, host, node, drops: () => false };
+    const one = { name, host, node };
     const listen = transport.listen.bind(transport);
     transport.listen = (handler) =>
-      listen({ ...handler, onPacket: (packet) => one.drops(packet) || handler.onPacket(packet) });
+      listen({ ...handler, onPacket: (packet) => one.drops?.(packet) || handler.onPacket(packet) });
     const wiring = {
       name,
       dns: NO_DNS,
