@@ -18,6 +18,7 @@ import { type ClassicLifecyclerOptions, startClassicLifecycler } from './lifecyc
 import type { OwnEntry, Withholding } from './lifecycle/own-entry.ts';
 import { derivedTokenGenerator } from './lifecycle/token-generator.ts';
 import type { Lifecycler } from './lifecycle/types.ts';
+import { vectorDelayMs } from './lifecycle/vector-delay.ts';
 import { HeartbeatPace } from './lookup/heartbeat-pace.ts';
 import {
   adaptiveQuorumStrategy,
@@ -27,7 +28,6 @@ import {
 import { ringCodec } from './model/codec.ts';
 import { defaultKeyOf } from './model/key.ts';
 import { openRing, type RingConfig } from './ring.ts';
-import { vectorDelayMs } from './vector-delay.ts';
 import { WarmUp } from './warm-up.ts';
 import { joinObstacle, withholding } from './withholding.ts';
 

@@ -42,11 +42,19 @@ export class Digests {
   #compute(key: string, entry: Entry, value: AnyMergeable): bigint | undefined {
     if (value.mergeContent().length === 0) return undefined;
     const { codecId } = entry;
-    const content =
-      this.#store.codecs.get(codecId).canonical?.(value) ?? this.#store.encode(key, entry, value);
+    const content = this.#canonical(codecId, value) ?? this.#store.encode(key, entry, value);
     if (content === undefined) return undefined;
     const hash = md5(concatBytes([encodeUtf8(JSON.stringify([key, codecId])), md5(content)]));
     return new DataView(hash.buffer, hash.byteOffset).getBigUint64(0);
+  }
+
+  /** One faulty codec must not stop the repair of all keys. */
+  #canonical(codecId: string, value: AnyMergeable): Uint8Array | undefined {
+    try {
+      return this.#store.codecs.get(codecId).canonical?.(value);
+    } catch (_theEncodingStandsIn) {
+      return undefined;
+    }
   }
 }
 

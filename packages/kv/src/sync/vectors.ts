@@ -1,8 +1,7 @@
-import type { Member, Memberlist } from '@ml/gossip';
+import type { GossipConfig, Member, MemberEvent, Memberlist } from '@ml/gossip';
+import type { Runtime } from '@ml/runtime';
 import { utf8Length } from '@ml/wire';
 import type { HeartbeatWriter } from '../codecs/heartbeats.ts';
-import type { Observer } from '../gossip/observer.ts';
-import type { AllKvOptions, KvEvent } from '../gossip/options.ts';
 import { checkKey } from '../store/key.ts';
 import type { KvStore, Publication } from '../store/store.ts';
 import { decodeVectorMessage, encodeVectorMessage, type VectorMessage } from './messages.ts';
@@ -29,11 +28,13 @@ const MAX_PACKET_BYTES = 60_000;
 export interface SyncParts {
   readonly store: KvStore;
   readonly memberlist: () => Memberlist | undefined;
-  readonly observer: () => Observer | undefined;
+  readonly observer: () => { observes(key: string, codecId: string): boolean } | undefined;
 }
 
-interface VectorsOptions
-  extends Pick<AllKvOptions, 'runtime' | 'gossip' | 'handOverUnknownCodecs'> {
+interface VectorsOptions {
+  readonly runtime: Runtime;
+  readonly gossip: GossipConfig;
+  readonly handOverUnknownCodecs: boolean;
   readonly transport: { readonly maxPacketBytes: number };
 }
 
@@ -111,7 +112,7 @@ export class Vectors implements Disposable {
   }
 
   /** Until all members have heard of a change among them, their routes do not fit together. */
-  onEvent({ type }: KvEvent): void {
+  onEvent({ type }: MemberEvent | { readonly type: 'rejoined' }): void {
     if (type === 'updated' || type === 'rejoined') return;
     this.#route = [];
     this.#routeUntil = Number.NEGATIVE_INFINITY;

@@ -81,3 +81,11 @@ test('an observer that declines digests gets a full state', async () => {
   await bytesOfMinute();
   expect(seen(b, 'new', 'n')).toBe(1);
 });
+
+test('a codec whose canonical() throws is compared by its encoding', async () => {
+  const { cluster, codec, a, b, bytesOfMinute } = await pair({ pushPullIntervalMs: 0 });
+  codec.canonical.mockImplementation(() => JSON.parse(''));
+  await put(cluster, a, 'new', 'n', 1);
+  await bytesOfMinute();
+  expect(seen(b, 'new', 'n')).toBe(1);
+});
