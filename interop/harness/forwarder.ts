@@ -27,8 +27,12 @@ export class Forwarder implements AsyncDisposable {
     this.#counts = state.counts;
   }
 
-  /** Listens on loopback: on `port`, or on any free one. */
-  static async start(options: { readonly to: number; readonly port?: number }): Promise<Forwarder> {
+  /** Listens on `host` and `port`, by default on a free port of loopback. */
+  static async start(options: {
+    readonly to: number;
+    readonly host?: string;
+    readonly port?: number;
+  }): Promise<Forwarder> {
     const sockets = new Set<Socket>();
     const counts = { connections: 0 };
     const server = createServer({ allowHalfOpen: true }, (near) => {
@@ -42,7 +46,7 @@ export class Forwarder implements AsyncDisposable {
       far.once('error', () => near.destroy());
       near.pipe(far).pipe(near);
     });
-    server.listen(options.port ?? 0, HOST);
+    server.listen(options.port ?? 0, options.host ?? HOST);
     await once(server, 'listening');
     const address = server.address();
     if (address === null || typeof address === 'string') {

@@ -1,0 +1,88 @@
+// One member of a cell, written as a user would. It reports in lines of JSON, and never calls process.exit().
+import { joinCluster } from '@ml/cluster';
+import { joinMemberlist } from '@ml/gossip/node';
+import type { MemberlistKv } from '@ml/kv';
+import { joinKv } from '@ml/kv/node';
+import { joinRing, ringCodec } from '@ml/ring';
+import { errorMessage, type Logger, type ReadyOptions } from '@ml/runtime';
+
+/** Releases before 0.6.0 lack the optional calls. */
+interface Handle {
+  ready?(options: ReadyOptions): Promise<void>;
+  shutdown?(): Promise<void>;
+  leave(): Promise<void>;
+  close(): Promise<void>;
+}
+
+interface Started {
+  readonly handle: Handle;
+  /** Rejects with the reason while the member is not ready. Returns how many members it sees. */
+  check(): Promise<number>;
+}
+
+const NOW = { timeoutMs: 1 };
+const report = (line: object): void => console.log(JSON.stringify(line));
+const warn = (_fields: object, msg: string): void => report({ level: 'warn', msg });
+const log: Logger = { debug: () => {}, info: () => {}, warn, error: warn, child: () => log };
+const { column, isRelease, ...given } = JSON.parse(process.argv[2] ?? '');
+const options = { log, ...given };
+const codecs = isRelease ? [ringCodec] : [];
+
+async function ringOf(kv: MemberlistKv): Promise<Started['check']> {
+  const ring = await joinRing({ kv, name: 'workers' });
+  const keys = Array.from({ length: 100 }, (_, at) => `key-${at}`);
+  ring.runPerKey(keys, (_key, { signal }) => {
+    const timer = setInterval(() => {}, 60_000);
+    signal.addEventListener('abort', () => clearInterval(timer));
+  });
+  return async () => {
+    await ring.ready(NOW);
+    return new Set(keys.map((key) => ring.owner(key).id)).size;
+  };
+}
+
+async function start(): Promise<Started> {
+  if (column === 'joinMemberlist') {
+    const member = await joinMemberlist(options);
+    const handle: Handle = member;
+    const check = async (): Promise<number> => {
+      await handle.ready?.(NOW);
+      if (!member.isReachable) throw new RangeError('unreachable');
+      return member.memberCount;
+    };
+    return { handle, check };
+  }
+  if (column === 'joinCluster') {
+    const cluster = await joinCluster({ codecs, ...options });
+    const checkRing = await ringOf(cluster.kv);
+    return { handle: cluster, check: () => cluster.ready(NOW).then(checkRing) };
+  }
+  const kv = await joinKv({ codecs, ...options });
+  if (column === 'joinRing') return { handle: kv, check: await ringOf(kv) };
+  let written: Promise<void> | undefined;
+  const check = async (): Promise<number> => {
+    const { joinState: state, waitingFor } = kv;
+    if (state.type === 'unknown' && state.cause === 'unreachable')
+      throw new RangeError(state.reason);
+    if (waitingFor !== undefined) throw new RangeError(waitingFor);
+    written ??= kv.values().set(given.name, true);
+    await written;
+    return (await kv.values().list()).length;
+  };
+  return { handle: kv, check };
+}
+
+report({ isStarting: true });
+const { handle, check } = await start();
+const poll = (): Promise<void> =>
+  check().then(
+    (members) => report({ status: { members } }),
+    (error) => report({ status: { members: 0, reason: errorMessage(error) } }),
+  );
+const timer = setInterval(poll, 250);
+process.once('SIGTERM', async () => {
+  clearInterval(timer);
+  await (handle.shutdown?.() ?? handle.leave().then(() => handle.close()));
+  process.channel?.unref();
+});
+await poll();

@@ -1,0 +1,158 @@
+import { type ChildProcess, spawn } from 'node:child_process';
+import cluster from 'node:cluster';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { createInterface } from 'node:readline';
+import { setTimeout as delay } from 'node:timers/promises';
+
+import { flagArguments } from '../harness/managed-process.ts';
+import { type Column, containerIp, type SetUp } from './table.ts';
+
+/** What the members of a cell run. */
+export interface Programs {
+  readonly member: string;
+  readonly server: string;
+  readonly isRelease: boolean;
+}
+
+export interface Cell extends Programs {
+  readonly setUp: SetUp;
+  readonly column: Column;
+  readonly folder: string;
+}
+
+interface Status {
+  readonly members: number;
+  /** Absent if the member is ready. */
+  readonly reason?: string;
+}
+
+const STARTING: Status = { members: 0, reason: 'starting' };
+
+/** A process of a cell, and what it has shown so far. */
+export class Member {
+  readonly warnings: Set<string> = new Set();
+  status: Status = STARTING;
+  /** Not counting the time that Node takes to load the program. */
+  firstAnswerMs: number | undefined;
+  /** Why it did not answer, although it was ready or had been. */
+  lapse: string | undefined;
+  hasExited: boolean = false;
+  readonly #cell: Cell;
+  readonly #index: number;
+  readonly #child: ChildProcess;
+  #startedAt: number | undefined;
+  #isStopping: boolean = false;
+
+  constructor(cell: Cell, index: number) {
+    this.#cell = cell;
+    this.#index = index;
+    this.#child = this.#launch().on('close', () => {
+      this.hasExited = true;
+    });
+    for (const input of [this.#child.stdout, this.#child.stderr]) {
+      if (input) createInterface({ input }).on('line', (line) => this.#read(line));
+    }
+    if (cell.column === 'sidecar') void this.#pollSidecar();
+  }
+
+  /** Under `node --watch`, this restarts it. */
+  saveProgram(): string {
+    const { column, folder, server, member } = this.#cell;
+    const file = join(folder, `m${this.#index}.mjs`);
+    writeFileSync(file, `import ${JSON.stringify(column === 'sidecar' ? server : member)};`);
+    this.firstAnswerMs = undefined;
+    this.#startedAt = undefined;
+    this.#isStopping = this.status !== STARTING;
+    this.status = STARTING;
+    return file;
+  }
+
+  signal(name: 'SIGKILL' | 'SIGTERM'): void {
+    this.#isStopping = true;
+    // A watcher cannot pass SIGKILL on, so its process group gets it.
+    if (name === 'SIGKILL' && this.#cell.setUp.launcher === 'node --watch')
+      process.kill(-Number(this.#child.pid), name);
+    else this.#child.kill(name);
+  }
+
+  #launch(): ChildProcess {
+    const { launcher, network } = this.#cell.setUp;
+    const [exec, args] = [this.saveProgram(), this.#arguments()];
+    if (launcher === 'node:cluster') {
+      cluster.setupPrimary({ exec, args, silent: true });
+      return cluster.fork().process;
+    }
+    const prefix = network === 'containers' ? ['ip', 'netns', 'exec', `m${this.#index}`] : [];
+    const [command = '', ...rest] = [
+      ...prefix,
+      process.execPath,
+      ...(launcher ? ['--watch'] : []),
+      exec,
+      ...args,
+    ];
+    return spawn(command, rest, { detached: true });
+  }
+
+  #arguments(): string[] {
+    const { column, isRelease, setUp } = this.#cell;
+    const { join: seeds, host, advertise, network } = setUp;
+    const name = `m${this.#index}`;
+    if (column !== 'sidecar')
+      return [JSON.stringify({ column, isRelease, name, join: seeds, host, advertise })];
+    return flagArguments({
+      'memberlist.nodename': name,
+      'memberlist.join': seeds,
+      'memberlist.bind-addr': host,
+      'memberlist.bind-port': 7946 + (network === 'containers' ? 0 : this.#index),
+      'memberlist.advertise-addr': advertise,
+      'server.http-listen-port': 4040 + this.#index,
+      'ring.instance-id': name,
+      'ring.lifecycler': 'basic',
+      'ring.replication-factor': 3,
+      'ring.heartbeat-timeout': '20s',
+      'log.format': 'json',
+    });
+  }
+
+  #read(line: string): void {
+    if (line.includes('Restarting')) return;
+    const { isStarting, status, level, msg } = line.startsWith('{')
+      ? JSON.parse(line)
+      : { level: 'warn', msg: line };
+    if (isStarting || msg === 'listening') {
+      this.#startedAt = performance.now();
+      this.#isStopping = false;
+    }
+    if (status !== undefined) this.#see(status);
+    if (level === 'warn' || level === 'error') this.warnings.add(msg);
+  }
+
+  #see(status: Status): void {
+    if (this.#isStopping || this.#startedAt === undefined) return;
+    this.status = status;
+    if (status.reason === undefined) this.firstAnswerMs ??= performance.now() - this.#startedAt;
+    else if (this.firstAnswerMs !== undefined) this.lapse ??= status.reason;
+  }
+
+  async #pollSidecar(): Promise<void> {
+    while (!this.hasExited) {
+      this.#see(await this.#askSidecar().catch((error) => ({ members: 0, reason: String(error) })));
+      await delay(this.firstAnswerMs === undefined ? 250 : 1000);
+    }
+  }
+
+  async #askSidecar(): Promise<Status> {
+    const host = this.#cell.setUp.network === 'containers' ? containerIp(this.#index) : '127.0.0.1';
+    let body = '';
+    for (const path of ['/ready', '/api/v1/kv', '/api/v1/owners?key=a', '/api/v1/cluster']) {
+      const response = await fetch(`http://${host}:${4040 + this.#index}${path}`);
+      body = await response.text();
+      if (response.ok) continue;
+      if (path !== '/ready' && !this.#isStopping)
+        this.lapse ??= `ready, but ${path} answers ${response.status}`;
+      return { members: 0, reason: body };
+    }
+    return { members: JSON.parse(body).healthy };
+  }
+}

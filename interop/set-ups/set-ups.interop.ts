@@ -1,0 +1,26 @@
+import { beforeAll, test } from 'vitest';
+
+import { faultsOf, prepareMatrix } from './matrix.ts';
+import { CELLS } from './table.ts';
+
+const SAMPLE = [
+  'node:cluster / joinMemberlist',
+  'loopback, with host / joinKv',
+  'forwarded port / joinRing',
+  'localhost / joinCluster',
+  'Service with unready pods / sidecar',
+];
+const cells = CELLS.filter(({ title }) => !process.env.ML_SAMPLE_SET_UPS || SAMPLE.includes(title));
+
+let runCell: Awaited<ReturnType<typeof prepareMatrix>>;
+beforeAll(async () => {
+  runCell = await prepareMatrix();
+});
+
+test.concurrent.for(cells)(
+  '$title',
+  { timeout: 300_000 },
+  async ({ row, setUp, column }, { expect }) => {
+    expect(faultsOf(setUp, column, await runCell(row, column))).toEqual([]);
+  },
+);

@@ -1,0 +1,95 @@
+// The matrix: ordinary set-ups as rows, the ways to start a member as columns, and the result that each cell must have.
+
+export const COLUMNS = ['joinMemberlist', 'joinKv', 'joinRing', 'joinCluster', 'sidecar'] as const;
+export type Column = (typeof COLUMNS)[number];
+
+/** The addresses exist only in a cell's own network namespace. */
+export const MACHINE = { name: 'laptop', ipv4: '10.78.0.1', ipv6: 'fd78::1' } as const;
+export const FORWARDED_PORT = 17_946;
+export const containerIp = (index: number): string => `10.78.0.${11 + index}`;
+
+export interface SetUp {
+  /** `machine` has one IPv4 interface, `offline` only loopback. Each of the `containers` has a namespace and an IP. */
+  readonly network: 'machine' | 'offline' | 'ipv6' | 'containers';
+  readonly join: readonly string[];
+  readonly host?: string;
+  readonly advertise?: string;
+  /** Which members the name `app` lists, and whether the server for other domains answers SERVFAIL. */
+  readonly dns?: {
+    readonly search: readonly string[];
+    readonly lists: 'running' | 'ready';
+    readonly upstreamFails?: true;
+  };
+  readonly launcher?: 'node:cluster' | 'node --watch';
+  /** How many seconds the first member waits before it answers, in the order of {@link COLUMNS}. */
+  readonly waitS: readonly number[];
+  /** What a member that is never ready must name as the reason. With `advertise`, those are the later ones. */
+  readonly names?: RegExp;
+  /** The warnings that fit this set-up. */
+  readonly warns?: RegExp;
+}
+
+const NEVER = Infinity;
+const AT_ONCE = { waitS: [0, 0, 0, 0, 0] };
+const AFTER_GRACE = {
+  waitS: [15, 15, 0, 15, 15],
+  warns: /still no other members|values wait|not ready yet/,
+};
+const UNLISTED = {
+  names: /publishNotReadyAddresses/,
+  warns: /dns|no member|attempt to join|values wait|wait for the join|not ready yet/,
+};
+
+const { name, ipv4, ipv6 } = MACHINE;
+const ports = (host: string): readonly string[] =>
+  [7946, 7947, 7948].map((port) => `${host}:${port}`);
+const machine = { network: 'machine' } as const;
+const loopback = { ...machine, host: '127.0.0.1' };
+const forwarded = [`${ipv4}:${FORWARDED_PORT}`];
+const pods = { network: 'containers', join: ['dns+app:7946'] } as const;
+const search = ['shop.svc.cluster.local', 'svc.cluster.local', 'cluster.local'];
+
+export const SET_UPS: Readonly<Record<string, SetUp>> = {
+  localhost: { ...machine, join: ['localhost:7946'], ...AT_ONCE },
+  'localhost, with host': { ...loopback, join: ports('localhost'), ...AT_ONCE },
+  loopback: { ...machine, join: ports('127.0.0.1'), ...AT_ONCE },
+  'loopback, with host': { ...loopback, join: ports('127.0.0.1'), ...AT_ONCE },
+  'own IP': { ...machine, join: ports(ipv4), ...AT_ONCE },
+  'own IP, with host': { ...machine, host: ipv4, join: ports(ipv4), ...AT_ONCE },
+  'own IP as the sole seed': { ...machine, join: [ipv4], ...AFTER_GRACE },
+  'host name': { ...machine, join: ports(name), ...AFTER_GRACE },
+  'host name, with host': { ...machine, host: ipv4, join: ports(name), ...AFTER_GRACE },
+  'forwarded port': { ...machine, join: forwarded, ...AFTER_GRACE },
+  'forwarded port, with host': { ...loopback, join: forwarded, ...AFTER_GRACE },
+  'no network': { network: 'offline', join: ports('localhost'), ...AT_ONCE },
+  'IPv6 only': { network: 'ipv6', join: ports(`[${ipv6}]`), ...AT_ONCE },
+  'Docker DNS': { ...pods, join: ['app'], dns: { search: [], lists: 'running' }, ...AFTER_GRACE },
+  'Service with unready pods': { ...pods, dns: { search, lists: 'running' }, ...AFTER_GRACE },
+  'Service of ready pods': {
+    ...pods,
+    dns: { search, lists: 'ready' },
+    waitS: [NEVER, 60, 0, NEVER, NEVER],
+    ...UNLISTED,
+  },
+  'Service of ready pods, SERVFAIL upstream': {
+    ...pods,
+    dns: { search, lists: 'ready', upstreamFails: true },
+    waitS: [NEVER, 62, 47, NEVER, NEVER],
+    ...UNLISTED,
+  },
+  'copied advertised address': {
+    network: 'containers',
+    join: [containerIp(0)],
+    advertise: containerIp(0),
+    waitS: AFTER_GRACE.waitS,
+    names: /m0\S* answers there/,
+    warns: /./,
+  },
+  'node:cluster': { ...machine, join: ports('localhost'), launcher: 'node:cluster', ...AT_ONCE },
+  'node --watch': { ...loopback, join: ports('127.0.0.1'), launcher: 'node --watch', ...AT_ONCE },
+};
+
+export const CELLS: readonly { title: string; row: string; setUp: SetUp; column: Column }[] =
+  Object.entries(SET_UPS).flatMap(([row, setUp]) =>
+    COLUMNS.map((column) => ({ title: `${row} / ${column}`, row, setUp, column })),
+  );
