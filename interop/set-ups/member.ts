@@ -120,7 +120,7 @@ export class Member {
     const { isStarting, status, level, msg } = line.startsWith('{')
       ? JSON.parse(line)
       : { level: 'warn', msg: line };
-    if (isStarting || msg === 'listening') {
+    if (isStarting || msg === 'starting') {
       this.#startedAt = performance.now();
       this.#isStopping = false;
     }

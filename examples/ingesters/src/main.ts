@@ -1,6 +1,6 @@
 import { parseArgs } from 'node:util';
 import { joinKv } from '@ml/kv/node';
-import { quorumStrategy, ringCodec } from '@ml/ring';
+import { quorumStrategy } from '@ml/ring';
 import Fastify from 'fastify';
 import { Registry } from 'prom-client';
 import { startDistributor } from './distributor.ts';
@@ -28,7 +28,6 @@ const kv = await joinKv({
   join,
   secret,
   metrics,
-  codecs: [ringCodec],
 });
 // An ingester that has not found the others would have nobody to catch up with.
 await kv.joined();
@@ -53,8 +52,7 @@ const role =
 async function stop(): Promise<void> {
   await role.close();
   await app.close();
-  await kv.leave();
-  await kv.close();
+  await kv.shutdown();
 }
 for (const signal of ['SIGTERM', 'SIGINT']) process.once(signal, stop);
 console.log(`${kv.identity.id} is ready at http://${addr}`);

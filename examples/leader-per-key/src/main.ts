@@ -1,6 +1,6 @@
 import { parseArgs } from 'node:util';
 import { joinCluster } from '@ml/cluster';
-import { joinRing, quorumStrategy, ringCodec } from '@ml/ring';
+import { joinRing, quorumStrategy } from '@ml/ring';
 import { leadJobs } from './leadership.ts';
 
 const { CLUSTER_SECRET } = process.env;
@@ -18,7 +18,6 @@ const cluster = await joinCluster({
   host: '127.0.0.1',
   port: Number(values.gossip),
   secret: CLUSTER_SECRET,
-  codecs: [ringCodec],
 });
 const workers = await joinRing({
   kv: cluster.kv,
@@ -31,4 +30,4 @@ leadJobs(workers, (text) => console.log(`${values.name} ${text}`));
 console.log(`${values.name} leads jobs while two processes run`);
 
 await new Promise((resolve) => process.once('SIGTERM', resolve).once('SIGINT', resolve));
-await cluster.shutdown({ drain: () => workers.close() });
+await cluster.shutdown();

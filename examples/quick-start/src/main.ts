@@ -1,14 +1,12 @@
 import { joinKv } from '@ml/kv/node';
-import { joinRing, ringCodec } from '@ml/ring';
+import { joinRing } from '@ml/ring';
 
 const listen = { host: '127.0.0.1', port: 0 };
-const kv = await joinKv({ name: 'worker-1', codecs: [ringCodec], ...listen });
+const kv = await joinKv({ name: 'worker-1', ...listen });
 
 // A ring divides keys among the processes that have joined it.
 const workers = await joinRing({ kv, name: 'workers' });
 await workers.ready();
 console.log(`customer-42 belongs to ${workers.owner('customer-42').id}`);
 
-await workers.close();
-await kv.leave();
-await kv.close();
+await kv.shutdown();

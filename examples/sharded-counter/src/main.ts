@@ -1,6 +1,6 @@
 import { parseArgs } from 'node:util';
 import { joinCluster } from '@ml/cluster';
-import { joinRing, ringCodec } from '@ml/ring';
+import { joinRing } from '@ml/ring';
 import { createApp } from './app.ts';
 
 const { CLUSTER_SECRET } = process.env;
@@ -20,7 +20,6 @@ const cluster = await joinCluster({
   host,
   port: Number(values.gossip),
   secret: CLUSTER_SECRET,
-  codecs: [ringCodec],
 });
 const counters = await joinRing({
   kv: cluster.kv,
@@ -38,6 +37,5 @@ console.log(`${values.name} counts at http://${host}:${values.http}/counters/<ke
 async function drain(): Promise<void> {
   await counters.leave();
   await app.close();
-  await counters.close();
 }
 for (const signal of ['SIGTERM', 'SIGINT']) process.once(signal, () => cluster.shutdown({ drain }));

@@ -1,71 +1,8 @@
-import { createMemberlistKv } from '@ml/kv';
-import { VirtualRuntime } from '@ml/runtime/virtual';
-import { SimNetwork } from '@ml/transport/sim';
-import { describe, expect, test } from 'vitest';
+import { DnsQueryError } from '@ml/dns-discovery';
+import { memoryMetrics } from '@ml/metrics';
+import { describe, expect, test, vi } from 'vitest';
 import { joinRing, quorumStrategy, Read, ringCodec, Write } from '../src/index.ts';
-
-const KEYS = Array.from({ length: 100 }, (_, at) => `key-${at}`);
-const hostOf = (at) => `10.0.0.${at}`;
-const seeds = (...ats) => ats.map((at) => `${hostOf(at)}:7946`);
-const owners = ({ ring }) => KEYS.map((key) => ring.owner(key).id);
-const ownerIds = (one) => [...new Set(owners(one))].sort((a, b) => a.localeCompare(b));
-
-/** Stores with a ring on a simulated network. The instance `i3` runs on 10.0.0.3. */
-function cluster(seed = 1) {
-  const runtime = new VirtualRuntime({ seed });
-  const network = new SimNetwork({ runtime, mode: 'tcp', link: { latencyMs: [0.5, 2] } });
-  /** The answer for every name: addresses, or an error. */
-  const dns = { answer: [] };
-  /** Hosts that receive no packet, although streams work. */
-  const deaf = new Set();
-  const resolveHost = async () => {
-    if (dns.answer instanceof Error) throw dns.answer;
-    return dns.answer;
-  };
-  const resolve = async (names) =>
-    names.length > 0 && dns.answer instanceof Error
-      ? { addresses: [], failures: [dns.answer], notFound: [] }
-      : {
-          addresses: names.flatMap(() => dns.answer.map((ip) => `${ip}:7946`)),
-          failures: [],
-          notFound: [],
-        };
-  const open = async (at, join, options = {}) => {
-    const transport = network.transport({ host: hostOf(at), port: 7946 });
-    const listen = transport.listen.bind(transport);
-    transport.listen = (handler) =>
-      listen({ ...handler, onPacket: (packet) => deaf.has(at) || handler.onPacket(packet) });
-    const node = runtime.node(`i${at}`);
-    const wiring = { runtime: node, transport, dns: { resolve }, resolveHost, codecs: [ringCodec] };
-    const kv = await createMemberlistKv({
-      name: `i${at}`,
-      join,
-      rejoinMissingIntervalMs: 10_000,
-      ...wiring,
-    });
-    const pause = () => {
-      const paused = network.pause(hostOf(at));
-      node.pause();
-      return () => {
-        paused[Symbol.dispose]();
-        node.resume();
-      };
-    };
-    return { kv, pause, ring: await joinRing({ kv, name: 'workers', ...options }) };
-  };
-  const start = (...args) => runtime.settle(open(...args));
-  const grow = async (count, options) => {
-    const all = [];
-    for (let at = 1; at <= count; at++) all.push(await start(at, seeds(1), options));
-    await runtime.runFor(3000);
-    return all;
-  };
-  /** Calls `check` every 100 ms. */
-  const during = async (ms, check) => {
-    for (const end = runtime.now + ms; runtime.now < end; await runtime.runFor(100)) await check();
-  };
-  return { runtime, network, dns, deaf, open, start, grow, during };
-}
+import { cluster, hostOf, ownerIds, owners, seeds } from './support/stores.ts';
 
 describe('a ring that starts alone', () => {
   test.each([
@@ -266,5 +203,68 @@ test.each([0, 50, 130, 270])(
     );
     await runtime.runFor(50);
     expect(ownerIds(first)).toEqual(['i1']);
+  },
+);
+
+describe('a store without the codec of rings', () => {
+  test.each([0, 1900, 5000, 600_000])(
+    'gives a ring that joins %i ms later all instances, without a warning',
+    async (laterMs) => {
+      const { runtime, grow, openStore, warnings } = cluster();
+      await grow(2);
+      const { kv } = await runtime.settle(openStore(3, seeds(1)));
+      await runtime.runFor(laterMs);
+      const join = async () =>
+        ownerIds({ ring: await joinRing({ kv, name: 'workers', mode: 'observer' }) });
+      expect(await runtime.settle(Promise.all([join(), join()]))).toEqual([
+        ['i1', 'i2'],
+        ['i1', 'i2'],
+      ]);
+      expect(warnings()).toEqual([]);
+    },
+  );
+
+  test.each([
+    [0, 0, ['i1', 'i2']],
+    [5000, 2000, ['i2']],
+  ])('whose peer hangs %i ms after the join waits %i ms', async (laterMs, waitMs, ids) => {
+    const { runtime, grow, openStore } = cluster();
+    const [first] = await grow(1);
+    const { kv } = await runtime.settle(openStore(2, seeds(1)));
+    await runtime.runFor(laterMs);
+    first.pause();
+    const before = runtime.now;
+    const ring = await runtime.settle(joinRing({ kv, name: 'workers' }));
+    expect(runtime.now - before).toBeCloseTo(waitMs, -2);
+    await runtime.runFor(1);
+    expect(ownerIds({ ring })).toEqual(ids);
+  });
+});
+
+test("a ring uses the store's metrics, and the codec that the program has registered", async () => {
+  const { runtime, openStore } = cluster();
+  const metrics = memoryMetrics();
+  const encode = vi.fn(ringCodec.encode);
+  const { kv } = await runtime.settle(
+    openStore(1, [], { metrics, codecs: [{ ...ringCodec, encode }] }),
+  );
+  await runtime.settle(joinRing({ kv, name: 'workers' }));
+  await runtime.runFor(1);
+  expect(encode).toHaveBeenCalled();
+  expect(metrics.value('ring_members', { name: 'workers', state: 'ACTIVE' })).toBe(1);
+  expect(metrics.value('ml_join_state', { state: 'alone' })).toBe(1);
+});
+
+test.each([true, false])(
+  'a ring starts after 45 s of DNS failures only if a search domain denies the name: %s',
+  async (isPartial) => {
+    const { runtime, dns, start } = cluster();
+    dns.answer = new DnsQueryError('workers', 'SERVFAIL', { isPartial });
+    const { ring, kv } = await start(1, ['workers:7946']);
+    await runtime.runFor(44_000 - runtime.now);
+    expect(await ring.waitingFor()).toContain('SERVFAIL');
+    await runtime.runFor(2000);
+    expect((await ring.waitingFor()) === undefined).toBe(isPartial);
+    expect(kv.joinState.type).toBe('unknown');
   },
 );

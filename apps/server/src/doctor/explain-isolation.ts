@@ -9,7 +9,7 @@ const OTHERS_START_MS = 10_000;
 
 /** Logs why a node that has started is alone, and what to do about it. Says nothing if it has joined. Never rejects. */
 export async function explainIsolation(
-  kv: Pick<MemberlistKv, 'isolation'>,
+  kv: Pick<MemberlistKv, 'isolation'> & Partial<Pick<MemberlistKv, 'joinState'>>,
   doctor: Pick<JoinDoctor, 'examine'>,
   {
     config,
@@ -30,7 +30,8 @@ export async function explainIsolation(
     let { problem } = await doctor.examine(entries);
     if (problem?.type === 'refused') {
       await sleep(runtime, OTHERS_START_MS, { signal });
-      if (kv.isolation === undefined) return;
+      // The first node on a machine is refused by the ports of those that will follow.
+      if (kv.isolation === undefined || kv.joinState?.type === 'alone') return;
       ({ problem } = await doctor.examine(entries));
     }
     // Others may have come in the meantime. The first node of a cluster finds itself only, which is right.
