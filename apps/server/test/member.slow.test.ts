@@ -139,7 +139,9 @@ describe('a member that is not ready', () => {
     await using cluster = new SimCluster();
     const lone = cluster.add('a', { listed: false });
     await cluster.start();
-    expect(await lone.readiness()).toBe('dns: nothing found for "dnssrv+members.test"');
+    expect(await lone.readiness()).toBe(
+      'dns: nothing found for "dnssrv+members.test"; a Kubernetes Service needs publishNotReadyAddresses: true',
+    );
   });
 
   test('names DNS when lookups fail', async () => {

@@ -10,6 +10,7 @@ export { parseDuration } from './duration.ts';
 export { ConfigError, type ConfigFault } from './errors.ts';
 export { type ParsedFlags, parseFlags } from './flags.ts';
 export { defaultsOf, loadConfig, resolveConfig } from './load.ts';
+export { orAuto } from './or-auto.ts';
 export { quoteAddresses } from './quote-addresses.ts';
 export {
   describeOptions,
@@ -29,4 +30,4 @@ export {
   section,
 } from './section.ts';
 export { type SyntaxFault, syntaxFaults } from './syntax-faults.ts';
-export { bool, bytes, durationMs, int, oneOf, orAuto, string, stringList } from './value.ts';
+export { bool, bytes, durationMs, int, oneOf, string, stringList } from './value.ts';

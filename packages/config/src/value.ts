@@ -93,17 +93,6 @@ export function bool(): Value<boolean> {
   };
 }
 
-/** A value, or the word `auto`. As the default, it shows whether the user has set the option. */
-export function orAuto<T>(value: Value<T>): Value<T | 'auto'> {
-  const { showShort = String } = value;
-  return {
-    ...value,
-    expects: `${value.expects}, or auto`,
-    schema: z.union([z.literal('auto'), value.schema]),
-    showShort: (yaml) => (yaml === 'auto' ? yaml : showShort(yaml)),
-  };
-}
-
 /** A duration in milliseconds, as are its limits. Flags and YAML write it as in Go: "1m30s". */
 export function durationMs(range: Range = {}): Value<number> {
   return {

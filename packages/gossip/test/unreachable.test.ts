@@ -197,3 +197,34 @@ test('an unreachable member pulls from two different peers each time', async () 
   await cluster.runFor(30_000);
   expect(pulls.length).toBeGreaterThanOrEqual(28);
 });
+
+test('a member that reaches itself at another address stays reachable', async () => {
+  await using cluster = new Cluster();
+  const lone = await joinUnreachable(cluster, () => {});
+  await cluster.settled(lone.memberlist.join(['10.7.0.1:7000']));
+  await cluster.runFor(20_000);
+  expect(lone.memberlist.isReachable).toBe(true);
+});
+
+test.each([0, 1])(
+  'a member with the address of node-%i names it, and that one stays reachable',
+  async (index) => {
+    await using cluster = new Cluster();
+    const holder = (await cluster.grow(2))[index];
+    const holders = [];
+    const copy = await joinUnreachable(
+      cluster,
+      (event) => event.holder && holders.push(event.holder),
+      {
+        advertised: holder.memberlist.self.address,
+        advertisedIp: Uint8Array.from(holder.host.split('.'), Number),
+      },
+    );
+    await cluster.runFor(10_000);
+    for (let second = 0; second < 120; second++) {
+      expect([copy.memberlist.isReachable, holder.memberlist.isReachable]).toEqual([false, true]);
+      await cluster.runFor(1000);
+    }
+    expect(holders).toEqual([holder.name]);
+  },
+);

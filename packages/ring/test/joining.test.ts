@@ -1,6 +1,6 @@
-import { DnsQueryError } from '@ml/dns-discovery';
 import { memoryMetrics } from '@ml/metrics';
 import { describe, expect, test, vi } from 'vitest';
+import { DnsQueryError } from '../../dns-discovery/src/index.ts';
 import { joinRing, quorumStrategy, Read, ringCodec, Write } from '../src/index.ts';
 import { cluster, hostOf, ownerIds, owners, seeds } from './support/stores.ts';
 
@@ -233,6 +233,7 @@ describe('a store without the codec of rings', () => {
     const { kv } = await runtime.settle(openStore(2, seeds(1)));
     await runtime.runFor(laterMs);
     first.pause();
+    await runtime.runFor(10);
     const before = runtime.now;
     const ring = await runtime.settle(joinRing({ kv, name: 'workers' }));
     expect(runtime.now - before).toBeCloseTo(waitMs, -2);

@@ -99,7 +99,7 @@ export interface ServerConfig extends ClusterConfig {
   readonly server: HttpConfig;
   readonly ring: RingFlags;
   readonly healthCheck: HealthCheckConfig;
-  readonly values: { readonly filePath: string; readonly joinWaitMs: number | 'auto' };
+  readonly values: { readonly filePath: string; readonly joinWaitMs: number };
   readonly metrics: MetricsConfig;
   readonly secret: { readonly file: string };
 }
@@ -138,7 +138,7 @@ const valuesSection = section({
   }),
   joinWaitMs: option(orAuto(durationMs({ min: 0 })), {
     flag: 'values.join-wait',
-    default: 'auto',
+    default: -1,
     category: 'advanced',
     help: 'How long after its start a node that has not joined answers 503 for values and owners. Values from its file are served at once. 0: until it has joined. auto: 1m, or until it counts as the first of its cluster. With a duration, values also wait for seeds that are down.',
   }),

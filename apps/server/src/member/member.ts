@@ -118,7 +118,7 @@ export class ClusterMember implements AsyncDisposable {
         resolver,
         ping: this.roundTrips,
         meta: () => this.#meta,
-        ...(config.values.joinWaitMs !== 'auto' && { joinWaitMs: config.values.joinWaitMs }),
+        ...(config.values.joinWaitMs >= 0 && { joinWaitMs: config.values.joinWaitMs }),
         valuesFile: options.valuesFile,
         metrics: this.#metrics,
       }),

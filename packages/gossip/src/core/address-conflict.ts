@@ -1,6 +1,7 @@
 import type { Address } from '@ml/transport';
 import type { CoreContext } from './context.ts';
 import { isSameAddress, memberOf } from './identity.ts';
+import type { MemberEntry } from './member-table.ts';
 import { isGone } from './precedence.ts';
 import type { TimerRow } from './timer-table.ts';
 
@@ -36,22 +37,28 @@ export class AddressConflict {
     return this.#holder;
   }
 
-  /** Another member has answered a push/pull, and its state is merged. */
-  answered(now: number, from: Address): void {
-    const { config, members, self, timers, emit } = this.#context;
-    if (config.reachabilityCheck === false) return;
-    const others = members
+  /** The other members that are listed at our address. */
+  others(): readonly MemberEntry[] {
+    const { members, self } = this.#context;
+    return members
       .all()
       .filter(
         ({ identity }) =>
           identity.name !== self.name && isSameAddress(identity.address, self.address),
       );
+  }
+
+  /** Another member has answered a push/pull, and its state is merged. Go members and older releases name no `sender`. */
+  answered(now: number, from: Address, sender: string | undefined): void {
+    const { config, self, timers, emit } = this.#context;
+    if (config.reachabilityCheck === false) return;
+    const others = this.others();
     // An earlier process there can be suspect, but the one that answers refutes that.
     const other =
       others.find(({ state }) => state === 'alive') ?? others.find(({ state }) => !isGone(state));
     const isFirstListed = this.#listed === undefined && other !== undefined;
     this.#listed = other?.identity.name ?? this.#listed;
-    if (isSameAddress(from, self.address)) this.#contest();
+    if (isSameAddress(from, self.address)) this.#contest(sender);
     else if (!isFirstListed) return;
     this.#timer ??= timers.set(now + PULL_INTERVAL_MS, () => {
       this.#timer = undefined;
@@ -70,10 +77,10 @@ export class AddressConflict {
     this.#holder = undefined;
   }
 
-  #contest(): void {
+  #contest(sender: string | undefined): void {
     const { members, self, emit } = this.#context;
     this.#isContested = true;
-    const holder = this.#listed ?? 'another member';
+    const holder = sender ?? this.#holder ?? this.#listed ?? 'another member';
     const own = members.find(self.name);
     if (this.#pulls < PULLS_TO_CONFIRM || holder === this.#holder || own === undefined) return;
     this.#holder = holder;

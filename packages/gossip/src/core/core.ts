@@ -169,7 +169,12 @@ export class GossipCore {
   handlePushPull(
     now: number,
     state: PushPull,
-    request: { readonly join: boolean; readonly from: Address; readonly isAnswer?: boolean },
+    request: {
+      readonly join: boolean;
+      readonly from: Address;
+      readonly isAnswer?: boolean;
+      readonly sender?: string | undefined;
+    },
   ): MergeRefusal | undefined {
     return this.#turn(now, () => {
       const { join, from, isAnswer = false } = request;
@@ -177,7 +182,7 @@ export class GossipCore {
       const ignoresSuspects = isAnswer && this.#reachability.isPullingFrom(from);
       if (isAnswer) this.#reachability.exchanged(now, from);
       const refusal = this.#pushPuller.merge(now, state, { join, from, ignoresSuspects });
-      if (isAnswer) this.#reachability.conflict.answered(now, from);
+      if (isAnswer) this.#reachability.conflict.answered(now, from, request.sender);
       this.#gossiper.askApplication();
       return refusal;
     });
@@ -300,6 +305,11 @@ export class GossipCore {
   /** False if no other member can reach this one. */
   get isReachable(): boolean {
     return this.#reachability.isReachable;
+  }
+
+  /** Whether another member, in any state, is listed at this one's address. */
+  get sharesAddress(): boolean {
+    return this.#reachability.conflict.others().length > 0;
   }
 
   /** The other member that keeps answering at this one's advertised address. */

@@ -8,7 +8,7 @@ import {
 } from '@ml/runtime';
 import { formatAddress } from '@ml/transport';
 import type { Memberlist } from '../api.ts';
-import type { MemberlistOptions } from '../member/memberlist-options.ts';
+import type { MemberEvent } from '../events.ts';
 import { JoinSchedule, REJOIN_INTERVAL_MS } from './schedule.ts';
 import type { Seeds } from './seeds.ts';
 import { ATTEMPT_DELAY_MS } from './staggered.ts';
@@ -35,7 +35,10 @@ interface KeepJoinedOptions {
  * of starts does not matter. Resolves after the first attempt, whether it worked or not.
  */
 export async function keepJoined(
-  create: (hooks: Pick<MemberlistOptions, 'joining' | 'onEvent'>) => Promise<Memberlist>,
+  create: (hooks: {
+    joining: JoinSchedule;
+    onEvent(event: MemberEvent): void;
+  }) => Promise<Memberlist>,
   options: KeepJoinedOptions,
 ): Promise<Memberlist> {
   const { runtime, seeds, signal } = options;

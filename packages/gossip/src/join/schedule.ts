@@ -78,8 +78,7 @@ export class JoinSchedule implements Joining {
   /** Knowing a peer is not enough: a restarted member hears of peers by gossip before it has their state. */
   #peerStates = 0;
   #member: JoiningMember | undefined;
-  /** Its seeds are all on this machine, and nothing else runs there. */
-  #isQuietlyAlone: boolean = false;
+  #isProvenAlone: boolean = false;
   /** Kept, or a seed that goes silent later would end readiness. */
   #alone: JoinState | undefined;
   #isRejoining: boolean = false;
@@ -147,6 +146,11 @@ export class JoinSchedule implements Joining {
 
   attach(member: JoiningMember): void {
     this.#member = member;
+  }
+
+  /** Whether it has found that nothing else runs at its seeds, so their refusals are no sign of a partition. */
+  get isProvenAlone(): boolean {
+    return this.#isProvenAlone;
   }
 
   get isComplete(): boolean {
@@ -268,7 +272,7 @@ export class JoinSchedule implements Joining {
     while (isUndecided() && runtime.clock.now() - this.#startedAt < SEARCH_LIMIT_MS) {
       if ((await isAlone(surroundings)) && members().length <= 1) {
         this.#alone = { type: 'alone', reason: 'no other member runs on this machine' };
-        this.#isQuietlyAlone = !hasForeignSeed;
+        this.#isProvenAlone = !hasForeignSeed;
       } else await sleep(runtime, ALONE_POLL_MS, { signal });
     }
   }
@@ -276,7 +280,7 @@ export class JoinSchedule implements Joining {
   #warnIfAlone(): void {
     const { members, runtime } = this.#options;
     const [self, ...others] = members();
-    if (self === undefined || others.length > 0 || this.#hasMetPeer || this.#isQuietlyAlone) return;
+    if (self === undefined || others.length > 0 || this.#hasMetPeer || this.#isProvenAlone) return;
     runtime.log.warn(
       { ownAddress: formatAddress(self.address) },
       'still no other members; if some run, check the addresses to join',

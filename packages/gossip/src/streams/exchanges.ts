@@ -28,7 +28,7 @@ import {
   StreamDecoder,
   type StreamMessage,
 } from '../wire/index.ts';
-import { isMarkedBy, OwnRequests } from './own-requests.ts';
+import { OwnRequests, senderOf } from './own-requests.ts';
 import { readMessage, withStreamTimeout } from './stream-io.ts';
 
 /** Members that want TLS, another label or the other network close the stream without an answer. */
@@ -124,12 +124,13 @@ export class Exchanges {
         );
       }
       // Our own state says nothing of the cluster's, even if gossip has told us of a peer.
-      if (isMarkedBy(answer, core.self.name)) {
+      const sender = senderOf(answer);
+      if (sender === core.self.name) {
         turn((now) => core.handleOwnAnswer(now, to));
         return answer.userState;
       }
       const refusal = turn((now) =>
-        core.handlePushPull(now, answer, { join, from: to, isAnswer: true }),
+        core.handlePushPull(now, answer, { join, from: to, isAnswer: true, sender }),
       );
       if (refusal !== undefined) {
         throw new MergeRefusedError(`the state of ${peer} was not merged: ${refusal.text}`);
@@ -151,7 +152,7 @@ export class Exchanges {
         (stream) => this.#ask(stream, PULL, peer),
       );
       if (answer.type !== 'pushPull') return 'foreign';
-      return isMarkedBy(answer, this.#context.core.self.name) ? 'self' : 'member';
+      return senderOf(answer) === this.#context.core.self.name ? 'self' : 'member';
     } catch (error) {
       if (isCut(error)) return 'foreign';
       return error instanceof DialError && error.reason === 'refused' ? 'refused' : 'silent';

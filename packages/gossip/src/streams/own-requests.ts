@@ -31,6 +31,8 @@ export function markSender(answer: PushPull, sender: string): PushPull {
   return { ...answer, records: [...answer.records, ...own] };
 }
 
-export function isMarkedBy({ records }: PushPull, sender: string): boolean {
-  return records.filter(({ name }) => name === sender).length > 1;
+/** The name of the member that has marked this answer. */
+export function senderOf({ records }: PushPull): string | undefined {
+  const last = records.at(-1)?.name;
+  return records.findIndex(({ name }) => name === last) < records.length - 1 ? last : undefined;
 }

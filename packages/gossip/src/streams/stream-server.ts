@@ -128,7 +128,11 @@ export class StreamServer {
         reply && records.length === 0
           ? { ...request, userState: reply }
           : this.#work(stream, (now) => core.localState(now, join, reply));
-      const marked = mayBeOwn ? markSender(state, core.self.name) : state;
+      // A member that advertises our address pulls from it, to learn who answers there. G-90
+      const marked =
+        mayBeOwn || (records.length === 0 && core.sharesAddress)
+          ? markSender(state, core.self.name)
+          : state;
       // Go and earlier releases ignore this flag of an answer. G-79
       const answer = { ...marked, join: join && this.#context.joining?.isComplete !== false };
       await this.#write(stream, proxied ? withAppended(answer, proxied) : answer);

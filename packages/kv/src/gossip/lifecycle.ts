@@ -18,6 +18,7 @@ export class Lifecycle implements Availability {
   readonly #ended = new Deferred<KvState>();
   #state: KvState = { type: 'new' };
   #hasRun: boolean = false;
+  #hasLeft: boolean = false;
 
   get state(): KvState {
     return this.#state;
@@ -30,6 +31,15 @@ export class Lifecycle implements Availability {
   /** Whether the start has succeeded. It stays true after the end. */
   get hasRun(): boolean {
     return this.#hasRun;
+  }
+
+  /** Whether a write is still gossiped. That holds while the rings leave, because their tasks and `flush` write too. */
+  get isWritable(): boolean {
+    return this.running && !this.#hasLeft;
+  }
+
+  endWrites(): void {
+    this.#hasLeft = true;
   }
 
   get closed(): AbortSignal {

@@ -365,6 +365,7 @@ export class KvMember {
     );
     if (!this.dependents.isEmpty) await ringsLeft;
     if (this.lifecycle.closed.aborted) return this.lifecycle.closedError();
+    this.lifecycle.endWrites();
     const parts = {
       memberlist: this.requireMemberlist(),
       store: this.store,
@@ -372,7 +373,9 @@ export class KvMember {
       closed: this.lifecycle.closed,
       mayBePartitioned: () =>
         this.#lastDeparture === 'died' ||
-        (this.#lastDeparture === undefined && this.joins.failures.length > 0),
+        (this.#lastDeparture === undefined &&
+          this.joins.failures.length > 0 &&
+          !this.joins.isProvenAlone),
     };
     const error = await leaveCluster(parts, this.#options);
     if (error?.keys.includes(VALUES_KEY)) this.values.warnIfLost();

@@ -89,7 +89,7 @@ export interface Values<T = unknown> {
 
 /** The state of the store that holds the values. */
 export interface Lifecycle extends Availability {
-  readonly state: { readonly type: string };
+  readonly isWritable: boolean;
   /** Whether the start has succeeded. */
   readonly hasRun: boolean;
 }
@@ -282,7 +282,7 @@ export class ValuesView<T> implements Values<T> {
   async #change(update: (map: LwwMap<unknown>) => LwwMap<unknown>): Promise<void> {
     const { client, lifecycle } = this.#source;
     // A member that has left no longer gossips, so the write would be lost.
-    if (lifecycle.state.type !== 'running') throw new KvClosedError();
+    if (!lifecycle.isWritable) throw new KvClosedError();
     await client.cas(VALUES_KEY, (map = new LwwMap()) => update(map));
   }
 

@@ -31,6 +31,9 @@ export async function runFlush(
       'close() is still waiting for flush(): make it honour its signal, or set flushTimeoutMs',
     ),
   );
-  using _stop = onAbort(stop, () => warnings[Symbol.dispose]());
+  using _stop = onAbort(stop, () => {
+    warnings[Symbol.dispose]();
+    limit[Symbol.dispose]();
+  });
   await flush({ signal });
 }

@@ -163,13 +163,17 @@ function readEntry(
 function isOutdated(reader: ProtobufReader, own: InstanceDesc): boolean {
   let heartbeatUnixS = 0;
   let stateCode = 0;
+  let addr = own.addr;
   while (reader.next()) {
-    if (reader.field === 2) heartbeatUnixS = reader.int64();
+    if (reader.field === 1) addr = reader.text(own.addr);
+    else if (reader.field === 2) heartbeatUnixS = reader.int64();
     else if (reader.field === 3) stateCode = reader.int32();
     else if (reader.field !== 6) reader.skip();
     // The last token is truncated. Decoding the instance will report it.
     else if ((reader.raw().at(-1) ?? 0) > 127) return false;
   }
+  // The merge discards a tie too, but it shows the instance that another process has its id. R-51
+  if (addr !== own.addr && heartbeatUnixS === own.heartbeatUnixS) return false;
   return !isReplaced(own, { heartbeatUnixS, stateCode });
 }
 

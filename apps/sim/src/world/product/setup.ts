@@ -60,7 +60,7 @@ export interface ProductSetup {
   readonly memberships: readonly Membership[];
   readonly dependencies: readonly Dependency[];
   /** Set if the process gets requests only while it is ready. `metastoreMs`: the minimum ready time of its metastore. */
-  readonly service: { readonly metastoreMs: number } | undefined;
+  readonly service?: { readonly metastoreMs: number } | undefined;
   /** Settings that are in effect, and that the simulation lacks. */
   readonly unmodelled: readonly string[];
 }

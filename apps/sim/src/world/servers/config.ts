@@ -29,7 +29,7 @@ export interface SimConfig extends ClusterConfig {
   };
   readonly metrics: { readonly namespace: string; readonly memberlistPrefix: string };
   readonly secret: { readonly file: string };
-  readonly values: { readonly filePath: string; readonly joinWaitMs: number | 'auto' };
+  readonly values: { readonly filePath: string; readonly joinWaitMs: number };
   readonly healthCheck: {
     readonly url: string;
     readonly intervalMs: number;
@@ -72,7 +72,7 @@ const valuesSection = section({
   filePath: option(string(), { flag: 'values.file-path', default: '', help }),
   joinWaitMs: option(orAuto(durationMs({ min: 0 })), {
     flag: 'values.join-wait',
-    default: 'auto',
+    default: -1,
     help,
   }),
 });
