@@ -151,7 +151,8 @@ describe('the verdict', () => {
     cluster.add('b');
     cluster.add('c');
     const lost = cluster.add('d', { advertised: '10.99.99.99' });
-    await cluster.start();
+    // It leaves the ring within 10 s, and the others report it only until then.
+    await cluster.start(1000);
     const issues = async (pages): Promise<ClusterView['issues']> =>
       (await pages.inject('/api/v1/cluster')).json().issues;
     const ofFirst = pagesOf(first, cluster);
