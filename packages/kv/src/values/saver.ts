@@ -157,8 +157,9 @@ export class ValuesSaver {
     const { file, log } = this.#options;
     const { path } = file;
     const text = await this.#read();
-    if (text === undefined || text.trimEnd() === this.#text?.trimEnd()) return;
+    if (text?.trimEnd() === this.#text?.trimEnd()) return;
     this.#saved = undefined;
+    if (text === undefined) return;
     try {
       this.#merge(text);
       log.warn(

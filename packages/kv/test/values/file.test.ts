@@ -151,6 +151,14 @@ test('a file that another process has replaced is merged, even with nothing left
   expect(logged('another process')).toHaveLength(1);
 });
 
+test.each([undefined, ''])('close() restores a removed or emptied file (%j)', async (text) => {
+  const file = memoryFile(SAVED);
+  const { kv } = await start(file);
+  file.text = text;
+  await cluster.settle(kv.close());
+  expect(file.text).toBe(SAVED);
+});
+
 test("a running member replaces a damaged file, but not another cluster's", async () => {
   const file = memoryFile();
   const values = (await start(file)).kv.values();
