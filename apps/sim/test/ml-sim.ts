@@ -12,11 +12,12 @@ export async function mlSim(
   argv: readonly string[],
   signal: AbortSignal = new AbortController().signal,
   onErr: (text: string) => void = () => {},
+  env: Readonly<Record<string, string>> = {},
 ): Promise<Outcome> {
   let out = '';
   let err = '';
   const code = await runCli(argv, {
-    env: { ML_BUILD_REVISION: 'abc' },
+    env: { ML_BUILD_REVISION: 'abc', ...env },
     signal,
     stdout: (text) => {
       out += text;

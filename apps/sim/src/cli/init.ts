@@ -25,7 +25,7 @@ import {
   processConfig,
   unmodelledNote,
 } from '../studies/init/process-config.ts';
-import { renderedDeployment } from '../studies/init/rendered.ts';
+import { renderedDeployment, unreadEnvNote } from '../studies/init/rendered.ts';
 import { scenarioText } from '../studies/init/scenario-text.ts';
 import type { Command, CommandContext } from './command.ts';
 import { Flags, type FlagTable } from './flags.ts';
@@ -108,7 +108,14 @@ async function deploymentOf(flags: Flags, context: CommandContext): Promise<Depl
   const count = flags.number('nodes', { least: 1, most: LIMITS.nodes.full });
   const text = place === undefined ? undefined : await textAt(place);
   const found = productWorkloads(workloadsIn(text ?? ''), named);
-  const rendered = found && renderedDeployment(found.product, found.workloads, env);
+  let rendered: Deployment | undefined;
+  try {
+    rendered = found && renderedDeployment(found.product, found.workloads, env);
+  } catch (cause) {
+    // A missing source is the likely reason for an invalid value.
+    for (const line of unreadEnvNote(found?.workloads ?? [])) context.stderr(`warning: ${line}\n`);
+    throw cause;
+  }
   const configured = text === undefined || rendered ? undefined : configIn(text, named, env);
   const known = rendered ?? configured;
   const warnings = [...(known?.warnings ?? [])];

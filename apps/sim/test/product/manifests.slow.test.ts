@@ -252,7 +252,11 @@ describe('ml-sim init on a single binary', () => {
 
   test('gives 1.18.0 a store-gateway only with a bucket', async () => {
     const check = async (args) =>
-      inspectScenario('s', `${(await single({ args })).out}  - instances in store-gateway == 1\n`, {});
+      inspectScenario(
+        's',
+        `${(await single({ args })).out}  - instances in store-gateway == 1\n`,
+        {},
+      );
     expect((await check(['-storage.backend=s3'])).warnings).toEqual([]);
     await expect(check([])).rejects.toThrow('no node registers in a ring "store-gateway"');
     expect(inspectScenario('s', (await single({})).out, {}).warnings).toEqual([]);
@@ -274,6 +278,26 @@ describe('ml-sim init on a single binary', () => {
     expect(out).toContain(`replication_factor: ${factor}`);
     expect(out).not.toContain('SECRET');
   });
+
+  test.each([
+    [{ envFrom: [secret] }, /envFrom.*Secret v.*add --expand-env/s],
+    [
+      { env: [{ name: 'RF', valueFrom: { secretKeyRef: { name: 'v', key: 'F' } } }] },
+      /add --expand-env/,
+    ],
+  ])(
+    'gives advice that works if a flag needs the missing source of %j',
+    async (variables, advice) => {
+      const { err } = await single({
+        args: ['-distributor.replication-factor=$(RF)'],
+        ...variables,
+      });
+      expect(err).toMatch(advice);
+      const argv = ['init', '--product-config', file, '--expand-env'];
+      const { out } = await mlSim(argv, undefined, undefined, { RF: '3' });
+      expect(out).toContain('replication_factor: 3');
+    },
+  );
 
   test('names the sources of envFrom that it lacks', async () => {
     expect((await single({ envFrom: [map, secret] })).err).toMatch(

@@ -110,16 +110,21 @@ export function renderedDeployment(
       ),
     ],
     warnings: [
-      ...listed(
-        'The manifests lack these sources of envFrom, so their variables count as unset',
-        parts.flatMap(({ workload }) => workload.unreadEnv),
-      ),
+      ...unreadEnvNote(parts.map(({ workload }) => workload)),
       ...unmodelledNote(
         product,
         parts.map(({ config }) => ({ ...config, settings: { ...config.settings, ...ofService } })),
       ),
     ],
   };
+}
+
+/** A warning that names the sources of `envFrom` that the manifests lack, if there are any. */
+export function unreadEnvNote(workloads: readonly Workload[]): readonly string[] {
+  return listed(
+    'The manifests lack these sources of envFrom, so their variables count as unset',
+    workloads.flatMap(({ unreadEnv }) => unreadEnv),
+  );
 }
 
 function listed(text: string, names: readonly (string | undefined)[]): readonly string[] {
@@ -139,7 +144,15 @@ function configOf(
   workload: Workload,
   shell: Environment | undefined,
 ): ProcessConfig {
-  const { flags, env } = workload;
+  const { env } = workload;
+  const fromShell = (text: string): string =>
+    text.replace(
+      /\$\((\w+)\)|\$(\w+)/g,
+      (whole, enclosed, bare) => shell?.[enclosed ?? bare] ?? whole,
+    );
+  const flags = new Map(
+    [...workload.flags].map(([name, flag]) => [name, { ...flag, text: fromShell(flag.text) }]),
+  );
   const expands =
     shell !== undefined || /^(1|t|true)$/i.test(flags.get('config.expand-env')?.text ?? '');
   const known = Object.entries(env).map(([name, value]) => [
