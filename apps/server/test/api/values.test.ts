@@ -170,6 +170,7 @@ test('a durable write answers when it is saved, or with 507', async () => {
   const valuesFile = { path: 'f', read: async () => undefined, write: async (t) => saves.push(t) };
   await cluster.during(cluster.add('saver', { valuesFile }).start());
   await cluster.runtime.runFor(1000);
+  expect(await at(3)('PUT', '/k?durable', '1')).toBe(400);
   await at(3)('PUT', '/k?durable=true', '1');
   expect(saves).toEqual([expect.stringContaining('"k"')]);
   valuesFile.write = () => Promise.reject(new Error('ENOSPC'));

@@ -35,6 +35,7 @@ export function makeLongsComparable(type: Type, message: object): void {
   for (const field of type.fieldsArray) {
     const held: unknown = Reflect.get(message, field.name);
     if (!Object.hasOwn(message, field.name) || !isObject(held)) continue;
+    if ('keyType' in field) decodeLongKeys(held, String(field.keyType));
     const nested = messageTypeOf(field);
     if (nested === undefined && !INTEGER.test(field.type)) continue;
     for (const value of field.repeated || field.map ? Object.values(held) : [held]) {
@@ -42,6 +43,22 @@ export function makeLongsComparable(type: Type, message: object): void {
       if (nested !== undefined) makeLongsComparable(nested, value);
       else Reflect.defineProperty(value, Symbol.toPrimitive, { value: longToPrimitive });
     }
+  }
+}
+
+/** protobufjs 7 reads a 64-bit key of a map as its eight bytes, in which form it cannot encode it again. */
+function decodeLongKeys(map: object, keyType: string): void {
+  if (!keyType.endsWith('64')) return;
+  for (const [key, value] of Object.entries(map)) {
+    if (key.length !== 8 || /^-?\d+$/.test(key)) continue;
+    const view = new DataView(Uint8Array.from(key, (byte) => byte.charCodeAt(0)).buffer);
+    const isUnsigned = keyType === 'uint64' || keyType === 'fixed64';
+    Reflect.deleteProperty(map, key);
+    Reflect.set(
+      map,
+      String(isUnsigned ? view.getBigUint64(0, true) : view.getBigInt64(0, true)),
+      value,
+    );
   }
 }
 

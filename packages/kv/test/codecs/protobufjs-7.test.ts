@@ -26,3 +26,12 @@ test.each(['beside version 8', 'alone'])(
     ]);
   },
 );
+
+test('a map with 64-bit keys can be read and written again', async () => {
+  const { messageCodec } = await import('../../src/protobufjs.ts');
+  const source = 'syntax = "proto3"; message M { uint32 n = 1; map<int64, string> names = 2; }';
+  const type = protobuf.parse(source).root.lookupType('M');
+  const codec = messageCodec({ id: 'm', type, merge: (a, b) => (b.n > a.n ? b : a) });
+  const names = { 5: 'a', '-7': 'b', '9007199254740993': 'c' };
+  expect({ ...codec.of({ n: 1, names }).with({ n: 2 }).message.names }).toEqual(names);
+});

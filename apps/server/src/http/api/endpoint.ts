@@ -73,7 +73,9 @@ export function endpoint<Q extends z.ZodObject, B extends z.ZodType = z.ZodType>
 
 /** The parameters without optional ones that are empty, as in `?limit=$LIMIT` if a shell has no such variable. */
 function givenOf({ shape }: z.ZodObject, query: unknown): unknown {
-  const isOptional = (name: string): boolean => shape[name]?.safeParse(undefined).success === true;
+  // A bare `?durable` is refused, because ignoring it would acknowledge a write that is not on disk.
+  const isOptional = (name: string): boolean =>
+    name !== 'durable' && shape[name]?.safeParse(undefined).success === true;
   const parameters = isRecord(query) ? Object.entries(query) : [];
   return Object.fromEntries(
     parameters.filter(([name, value]) => value !== '' || !isOptional(name)),
