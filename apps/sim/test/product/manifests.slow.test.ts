@@ -227,6 +227,7 @@ describe('ml-sim init on a single binary', () => {
   test.each([
     ['a Service and a probe', PROBED, [service()], true],
     ['a probe, in a list without Services', PROBED, [], true],
+    ['a TCP probe', { readinessProbe: { tcpSocket: { port: 4040 } } }, [service()], undefined],
     ['no probe', {}, [service()], undefined],
     ['a Service of other pods', PROBED, [service({ selector: { app: 'x' } })], undefined],
     [

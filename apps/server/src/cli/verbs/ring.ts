@@ -110,7 +110,12 @@ function serviceLines(cluster: ClusterView): readonly string[] {
       ? []
       : productWords(product, percent)),
     conflictOf(product)?.next,
-    keysLine(cluster, hedge),
+    keysLine(
+      cluster,
+      conflictOf(product) && !productFails(product)
+        ? ', by the heartbeats that this node sees'
+        : hedge,
+    ),
     since && (productFails(product) || conflictOf(product) === undefined)
       ? `Failing since ${rfc3339(since.t - (since.t % 1000))} (${relative(since.t, now)})${since.orEarlier ? ' or earlier' : ''}${hedge}.`
       : undefined,

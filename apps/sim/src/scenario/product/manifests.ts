@@ -145,9 +145,12 @@ function workloadOf(owner: Manifest, pod: Path, index: number, all: readonly Man
     flags: flagsOf(words),
     env,
     unreadEnv,
-    isBehindService: owner.at(...container, 'readinessProbe')
-      ? isSelected(owner.at(...pod, 'metadata', 'labels'), neighbours)
-      : false,
+    // A TCP probe passes whatever /ready says.
+    isBehindService:
+      owner.at(...container, 'readinessProbe') &&
+      !owner.at(...container, 'readinessProbe', 'tcpSocket')
+        ? isSelected(owner.at(...pod, 'metadata', 'labels'), neighbours)
+        : false,
     file: (path) => {
       const mounts = listOf(owner.at(...container, 'volumeMounts'));
       const source = sourcesOf(path.text, mounts, listOf(owner.at(...pod, 'spec', 'volumes')));
