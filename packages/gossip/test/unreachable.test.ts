@@ -228,3 +228,22 @@ test.each([0, 1])(
     expect(holders).toEqual([holder.name]);
   },
 );
+
+test('a member stays reachable when its only peer advertises its address', async () => {
+  await using cluster = new Cluster();
+  // Over TCP, a packet names the address that its sender advertises.
+  const extend = (transport) => {
+    const listen = transport.listen.bind(transport);
+    const from = transport.advertised;
+    transport.listen = (handler) =>
+      listen({ ...handler, onPacket: (packet) => handler.onPacket({ ...packet, from }) });
+  };
+  const { memberlist, host } = await cluster.add('holder', { extend });
+  const advertisedIp = Uint8Array.from(host.split('.'), Number);
+  await joinUnreachable(cluster, () => {}, { advertised: memberlist.self.address, advertisedIp });
+  await cluster.settled(memberlist.join(['10.7.0.1:7000']));
+  for (let second = 0; second < 60; second++) {
+    await cluster.runFor(1000);
+    expect(memberlist.isReachable).toBe(true);
+  }
+});

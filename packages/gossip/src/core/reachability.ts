@@ -175,7 +175,11 @@ export class Reachability {
     const { config, pings, self, emit } = this.#context;
     this.#stopPinging();
     if (steps > 0) {
-      const seqNo = pings.add(now + config.probeTimeoutMs, { onAck: () => {}, onExpire: () => {} });
+      // A peer that advertises our address seems to send our own packets, but its ack still shows that we can be reached.
+      const onAck = (at: number): void => {
+        if (this.conflict.others().length > 0) this.heard(at, peer);
+      };
+      const seqNo = pings.add(now + config.probeTimeoutMs, { onAck, onExpire: () => {} });
       // Only the peer's address is known. A ping without a name is for whoever gets it.
       const messages = [encodeMessage(pingFrom(self, seqNo, ''))];
       this.#outbox.send(peer, { messages, payloads: [] }, { checksum: false });

@@ -30,6 +30,8 @@ export class RivalWatch {
   /** How long an entry that was found at the start must stay without heartbeats. */
   readonly #quietMs: number;
   readonly #name: string;
+  /** For so long, a rival's heartbeats may have been waiting unread. R-90 */
+  readonly #behindMs: () => number;
   readonly #runtime: Pick<Runtime, 'clock' | 'log'>;
   /** By address. */
   readonly #rivals = new BoundedMap<string, Rival>(MAX_RIVALS);
@@ -43,6 +45,7 @@ export class RivalWatch {
 
   constructor(options: CommonLifecyclerOptions, heartbeatPeriodMs: number) {
     this.#name = options.name;
+    this.#behindMs = () => options.client.behindMs?.() ?? 0;
     this.#runtime = options.runtime;
     this.#quietMs = QUIET_PERIODS * heartbeatPeriodMs;
   }
@@ -87,7 +90,7 @@ export class RivalWatch {
       // One that has shown a heartbeat may only be late with the next.
       const limitMs = heartbeats > 0 && entry !== undefined ? 2 * this.#quietMs : this.#quietMs;
       const hasLeft = entry === undefined && heartbeats >= PROOF_HEARTBEATS;
-      if (hasLeft || now - seenAt >= limitMs) this.#rivals.delete(addr);
+      if (hasLeft || now - seenAt >= limitMs + this.#behindMs()) this.#rivals.delete(addr);
     }
     if (!this.#givesWay || this.#rivals.size > 0 || entry?.addr !== own.addr) return;
     this.#givesWay = false;
