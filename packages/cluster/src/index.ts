@@ -1,5 +1,5 @@
 export { GossipConfigError } from '@ml/gossip';
-export { FastJoinError, KvClosedError } from '@ml/kv';
+export { FastJoinError, KvClosedError, ValuesFileError } from '@ml/kv';
 export { MetricError } from '@ml/metrics';
 export {
   AbortedError,
