@@ -28,7 +28,7 @@ export async function explainIsolation(
   try {
     const entries = joinEntries(config.memberlist.joinMembers);
     let { problem } = await doctor.examine(entries);
-    if (problem?.type === 'refused') {
+    if (problem?.type === 'refused' || problem?.type === 'stale-dns') {
       await sleep(runtime, OTHERS_START_MS, { signal });
       // The first node on a machine is refused by the ports of those that will follow.
       if (kv.isolation === undefined || kv.joinState?.type === 'alone') return;
