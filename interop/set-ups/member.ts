@@ -117,7 +117,7 @@ export class Member {
 
   #read(line: string): void {
     if (line.includes('Restarting')) return;
-    const { isStarting, status, level, msg } = line.startsWith('{')
+    const { isStarting, status, level, msg, cause } = line.startsWith('{')
       ? JSON.parse(line)
       : { level: 'warn', msg: line };
     if (isStarting || msg === 'starting') {
@@ -125,7 +125,7 @@ export class Member {
       this.#isStopping = false;
     }
     if (status !== undefined) this.#see(status);
-    if (level === 'warn' || level === 'error') this.warnings.add(msg);
+    if (level === 'warn' || level === 'error') this.warnings.add(cause ? `${msg}: ${cause}` : msg);
   }
 
   #see(status: Status): void {

@@ -31,13 +31,15 @@ export interface SetUp {
 
 const NEVER = Infinity;
 const AT_ONCE = { waitS: [0, 0, 0, 0, 0] };
+/** The warnings name the wait, and the seeds that have not started yet. */
 const AFTER_GRACE = {
   waitS: [15, 15, 0, 15, 15],
-  warns: /still no other members|values wait|not ready yet/,
+  warns:
+    /still no other members|values wait|not ready yet|cannot join.*nobody listens|some addresses/,
 };
 const UNLISTED = {
   names: /publishNotReadyAddresses/,
-  warns: /dns|no member|attempt to join|values wait|wait for the join|not ready yet/,
+  warns: /dns|no member|cannot join|attempt to join|values wait|wait for the join|not ready yet/,
 };
 
 const { name, ipv4, ipv6 } = MACHINE;
@@ -59,7 +61,8 @@ export const SET_UPS: Readonly<Record<string, SetUp>> = {
   'own IP as the sole seed': { ...machine, join: [ipv4], ...AFTER_GRACE },
   'host name': { ...machine, join: ports(name), ...AFTER_GRACE },
   'host name, with host': { ...machine, host: ipv4, join: ports(name), ...AFTER_GRACE },
-  'forwarded port': { ...machine, join: forwarded, ...AFTER_GRACE },
+  // A cluster need not be among its seeds, so another port of its own IP proves that it is alone.
+  'forwarded port': { ...machine, join: forwarded, ...AFTER_GRACE, waitS: [15, 15, 0, 0, 15] },
   'forwarded port, with host': { ...loopback, join: forwarded, ...AFTER_GRACE },
   'no network': { network: 'offline', join: ports('localhost'), ...AT_ONCE },
   'IPv6 only': { network: 'ipv6', join: ports(`[${ipv6}]`), ...AT_ONCE },
