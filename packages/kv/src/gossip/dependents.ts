@@ -24,8 +24,8 @@ export class Dependents {
   }
 
   get isEmpty(): boolean {
- return this.#all.size === 0;
-}
+    return this.#all.size === 0;
+  }
 
   /** One that comes after {@link leave} or {@link stop} gets that call at once. */
   add(dependent: StoreDependent): Disposable {
