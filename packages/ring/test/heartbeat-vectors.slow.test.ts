@@ -56,6 +56,15 @@ describe('an idle ring, K-81', () => {
     expect(ageMs).toBeLessThan(7000);
   });
 
+  test.each([1, 8])('stays quiet while %i of 8 members lag a little', async (count) => {
+    const { grow, block, measure, all } = vectorCluster();
+    await grow(8);
+    block(all.slice(0, count), 300, 1700);
+    const { bytesPerS, ageMs } = await measure(60_000);
+    expect(bytesPerS).toBeLessThan(700);
+    expect(ageMs).toBeLessThan(7000);
+  });
+
   test('stays healthy over UDP that loses a tenth of its packets', async () => {
     const { grow, measure } = vectorCluster(1, { mode: 'udp', link: { loss: 0.1 } });
     await grow(6);
@@ -110,6 +119,17 @@ describe('heartbeats are broadcast', () => {
       expect((await measure(20_000)).ageMs).toBeLessThan(TIMEOUT_MS);
     },
   );
+
+  test.each([
+    [4, 1500],
+    [8, 1500],
+    [1, 3000],
+  ])('in time when %i of 8 members have turns of %i ms', async (count, turnMs) => {
+    const { grow, block, measure, all } = vectorCluster();
+    await grow(8);
+    block(all.slice(0, count), turnMs, turnMs + 20);
+    expect((await measure(40_000)).ageMs).toBeLessThan(TIMEOUT_MS);
+  });
 
   test('by all when only one member misses its vectors', async () => {
     const { grow, measure, all } = vectorCluster();

@@ -319,7 +319,7 @@ export class GossipCore {
 
   /** As `Memberlist.isCalm`. */
   isCalm(now: number, peers: readonly Member[]): boolean {
-    const { members, config, isFailing, liveness } = this.#context;
+    const { members, config, isFailing } = this.#context;
     if (this.healthScore > 0 || !this.isReachable || members.count('suspect') > 0) return false;
     const since = now - config.gossipToTheDeadMs;
     if (
@@ -327,10 +327,7 @@ export class GossipCore {
       members.all().some(({ state, changedAt }) => state === 'dead' && changedAt >= since)
     )
       return false;
-    return peers.every(({ name, address }) => {
-      const entry = members.find(name);
-      return entry !== undefined && !isFailing(address) && liveness(entry.identity) !== 'slow';
-    });
+    return !peers.some(({ address }) => isFailing(address));
   }
 
   get healthScore(): number {

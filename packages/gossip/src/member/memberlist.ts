@@ -172,7 +172,7 @@ class OpenMemberlist implements Memberlist {
   }
 
   isCalm(peers: readonly Member[]): boolean {
-    return this.behindMs === 0 && this.#core.isCalm(this.#options.runtime.clock.now(), peers);
+    return this.#core.isCalm(this.#options.runtime.clock.now(), peers);
   }
 
   get memberCount(): number {

@@ -163,6 +163,7 @@ export class VectorGossiper implements Disposable {
   #fault(): string | undefined {
     const dueSince = this.#now - this.#pace.periodMs - this.#pace.maxDelayMs;
     // The only sign of a fault that is elsewhere, or that UDP does not report.
+    // Event-loop lag counts only here too: broadcasts add to it, so a fallback on lag alone would sustain itself.
     if (this.table.expire(dueSince, this.#fallbackMs)) return 'a heartbeat is overdue';
     if (this.table.isFull) return 'too many instances';
     // It may be timing the heartbeats of another process with its id, and would take a delay for that one's end. R-51

@@ -24,6 +24,8 @@ export function vectorCluster(seed = 1, options = {}) {
     const [name, host] = [`i${all.length}`, `10.0.0.${all.length + 1}`];
     const node = runtime.node(name, { clockSkewMs });
     const transport = network.transport({ host, port: 7946 });
+    // Only with this method does a member measure its event-loop lag.
+    transport.backlogSince = () => undefined;
     const one = { name, host, node };
     const listen = transport.listen.bind(transport);
     transport.listen = (handler) =>
@@ -50,6 +52,18 @@ export function vectorCluster(seed = 1, options = {}) {
     await runtime.runFor(15_000);
   }
 
+  /** Blocks each member's event loop for `blockMs` in every `periodMs`, at a time of its own. */
+  function block(members, blockMs, periodMs) {
+    for (const { node } of members) {
+      const turn = () => {
+        node.pause();
+        runtime.timers.after(blockMs, () => node.resume());
+        runtime.timers.after(periodMs, turn);
+      };
+      runtime.timers.after(runtime.random.int(periodMs), turn);
+    }
+  }
+
   /** Bytes per second and member, and the age of the oldest heartbeat that any of `members` has of another. */
   async function measure(ms, members = all) {
     const bytes = () => network.totalTraffic().sentBytes + network.totalTraffic().streamBytes;
@@ -65,5 +79,5 @@ export function vectorCluster(seed = 1, options = {}) {
     return { ageMs, bytesPerS: ((bytes() - before) * 1000) / ms / all.length };
   }
 
-  return { runtime, network, log, all, add, grow, measure };
+  return { runtime, network, log, all, add, grow, block, measure };
 }
