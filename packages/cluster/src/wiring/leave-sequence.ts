@@ -1,4 +1,5 @@
 import { isDynamic } from '@ml/dns-discovery';
+import { isLoopbackHost } from '@ml/gossip/join';
 import { BoundedMap, sleep, timeoutSignal } from '@ml/runtime';
 import { formatAddress, parseAddress } from '@ml/transport';
 import type { MapReplica } from '../maps/replica.ts';
@@ -125,10 +126,9 @@ export class LeaveSequence {
     const hasDiscovery = seeds.entries.some(isDynamic);
     return addresses.filter((address) => {
       const host = parseAddress(address)?.host ?? '';
-      const isLoopback = host === '::1' || host.startsWith('127.');
       const isFixed = seeds.entries.some((entry) => entry === host || entry.endsWith(address));
       const goneMs = runtime.clock.now() - (this.#departedAt.get(address) ?? -Infinity);
-      if (isFixed || (isLoopback && !hasDiscovery)) return false;
+      if (isFixed || (isLoopbackHost(host) && !hasDiscovery)) return false;
       return !taken.has(address) && goneMs > STALE_DNS_MS;
     });
   }
