@@ -66,7 +66,15 @@ export class Host implements AsyncDisposable {
 function compiled(): string {
   const outfile = join(BUILD_DIR, 'hashicorp-host.mjs');
   // Once, because another host may be loading it.
-  if (!isCompiled) buildSync({ entryPoints: [PROGRAM], outfile, format: 'esm' });
+  if (!isCompiled)
+    buildSync({
+      entryPoints: [PROGRAM],
+      outfile,
+      format: 'esm',
+      bundle: true,
+      packages: 'external',
+      platform: 'node',
+    });
   isCompiled = true;
   return outfile;
 }
