@@ -1,6 +1,7 @@
 // The model behind `ml-sim advise` beside the full simulator and real dskit, and its speed. Writes bench/results/advise.md;
 // exits with 1 when a figure is off by more than 15 %. dskit needs root and Go. The full simulator needs about half an hour
 // of CPU time: `--keep FILE` stores its runs and dskit's, so that an interrupted comparison continues.
+
 import { appendFileSync, existsSync, readFileSync } from 'node:fs';
 import { availableParallelism, cpus, loadavg } from 'node:os';
 import { join } from 'node:path';
@@ -15,9 +16,10 @@ import {
 } from '../../apps/sim/src/studies/advise/knobs.ts';
 import { runModel } from '../../apps/sim/src/studies/advise/model/model.ts';
 import { runCell } from '../../apps/sim/src/studies/sweep/cell.ts';
-import { Program } from '../cluster/program.ts';
+import type { NodesAnswer, NodesRequest } from '../cluster/protocol.ts';
 import { buildGo } from '../lib/go-peer.ts';
 import { missTarget, writePage } from '../lib/outcome.ts';
+import { IN_NAMESPACE, Program } from '../lib/program.ts';
 import { sized } from '../lib/quick.ts';
 
 const RESULT = join(import.meta.dirname, '../results/advise.md');
@@ -138,7 +140,7 @@ async function simulatorRow(
 
 /** Each node sends two heartbeats, one at a time. A heartbeat is one period old when the next one is sent. */
 async function runDskit(): Promise<Figures> {
-  await using program = Program.start([buildGo('cluster')]);
+  using program = new Program<NodesRequest, NodesAnswer>([...IN_NAMESPACE, buildGo('cluster')]);
   await program.ask({ do: 'start', first: 0, count: DSKIT_NODES, total: DSKIT_NODES, join: '' });
   await program.ask({ do: 'register', tokens: 128, total: DSKIT_NODES });
   await program.ask({ do: 'watch', on: true });

@@ -1,7 +1,11 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import { networkUsage } from '../../interop/harness/process-usage.ts';
+import { IN_NAMESPACE, Program } from '../lib/program.ts';
 import { sized } from '../lib/quick.ts';
 import type { Kind, Kinds } from './kinds.ts';
-import { Program } from './program.ts';
+import type { NodesAnswer, NodesRequest } from './protocol.ts';
+
+type Cluster = Program<NodesRequest, NodesAnswer>;
 
 /** Tokens of each instance: what Pyroscope's ingesters have. */
 const TOKENS = 128;
@@ -56,8 +60,8 @@ export async function measureClusters(
   options: { readonly nodes: number; readonly heartbeats: number; readonly windowMs: number },
 ): Promise<Pair<ClusterFigures>> {
   const { nodes, heartbeats, windowMs } = options;
-  await using go = await startCluster(kinds.go, nodes);
-  await using ours = await startCluster(kinds.ours, nodes);
+  using go = await startCluster(kinds.go, nodes);
+  using ours = await startCluster(kinds.ours, nodes);
   const latency = await measureLatency({ go, ours }, nodes, heartbeats);
   await sleep(IDLE_WARM_MS);
   const idle = await measureLoad({ go, ours }, nodes, windowMs);
@@ -70,8 +74,8 @@ export async function measureClusters(
   };
 }
 
-async function startCluster(kind: Kind, nodes: number): Promise<Program> {
-  const program = Program.start(kind);
+async function startCluster(kind: Kind, nodes: number): Promise<Cluster> {
+  const program: Cluster = new Program([...IN_NAMESPACE, ...kind]);
   await program.ask({ do: 'start', first: 0, count: nodes, total: nodes, join: '' });
   await program.ask({ do: 'register', tokens: TOKENS, total: nodes });
   return program;
@@ -81,7 +85,7 @@ type Latency = Pick<ClusterFigures, 'allMs' | 'nodeMs' | 'missed'>;
 
 /** The sides take turns, one heartbeat each, on a random node: the same one on both sides. */
 async function measureLatency(
-  programs: Pair<Program>,
+  programs: Pair<Cluster>,
   nodes: number,
   heartbeats: number,
 ): Promise<Pair<Latency>> {
@@ -110,7 +114,7 @@ class LatencySamples implements Latency {
     this.#nodes = nodes;
   }
 
-  async take(program: Program, node: number): Promise<void> {
+  async take(program: Cluster, node: number): Promise<void> {
     const { visibleMs = [] } = await program.ask({ do: 'cas', node, timeoutMs: CAS_LIMIT_MS });
     const sorted = visibleMs.toSorted((a, b) => a - b);
     const missing = this.#nodes - sorted.length;
@@ -123,7 +127,7 @@ class LatencySamples implements Latency {
 
 /** What one node of each side does on average, both sides in the same window. */
 async function measureLoad(
-  programs: Pair<Program>,
+  programs: Pair<Cluster>,
   nodes: number,
   windowMs: number,
 ): Promise<Pair<Load>> {
@@ -155,9 +159,9 @@ interface Counters {
   readonly cpuS: number;
 }
 
-async function counters(program: Program): Promise<Counters> {
+async function counters(program: Cluster): Promise<Counters> {
   const { cpuMs = 0, beats = 0, dropped = 0 } = await program.ask({ do: 'usage' });
-  const { bytes, packets } = await program.wire();
+  const { bytes, packets } = networkUsage(program.pid);
   return { atS: performance.now() / 1000, bytes, beats, packets, dropped, cpuS: cpuMs / 1000 };
 }
 

@@ -1,3 +1,4 @@
+import { percentile } from '../lib/statistics.ts';
 import { type StatedLimit, verdict } from '../lib/verdict.ts';
 import type { ClusterFigures, Load, Pair } from './measure.ts';
 
@@ -145,11 +146,4 @@ export function pooled<T>(
 
 function range(values: readonly number[]): { readonly low: number; readonly high: number } {
   return { low: Math.min(...values), high: Math.max(...values) };
-}
-
-/** The smallest value that this fraction of the values does not exceed. */
-function percentile(values: readonly number[], fraction: number): number {
-  const sorted = values.toSorted((a, b) => a - b);
-  const at = Math.ceil(fraction * sorted.length) - 1;
-  return sorted[Math.max(0, at)] ?? Number.NaN;
 }

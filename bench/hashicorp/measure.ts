@@ -1,10 +1,10 @@
 import { randomBytes } from 'node:crypto';
-import { readdirSync, readFileSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
 import { Host } from '../../interop/go-peers/hashicorp/host.ts';
 import type { HostEvent } from '../../interop/go-peers/hashicorp/protocol.ts';
 import { eventually } from '../../interop/harness/eventually.ts';
 import { Namespace } from '../../interop/harness/netns.ts';
+import { cpuMs, networkUsage } from '../../interop/harness/process-usage.ts';
 import { sized } from '../lib/quick.ts';
 
 const KEYS = [randomBytes(32).toString('base64')];
@@ -152,13 +152,5 @@ class Cluster {
 }
 
 function countersOf(pid: number): Load & { readonly atMs: number } {
-  const read = (file: string): string => readFileSync(`/proc/${pid}/${file}`, 'utf8');
-  const nanoseconds = readdirSync(`/proc/${pid}/task`).map((task) =>
-    Number.parseInt(read(`task/${task}/schedstat`), 10),
-  );
-  return {
-    atMs: performance.now(),
-    bytes: Number(/\blo:\s*(\d+)/.exec(read('net/dev'))?.[1]),
-    cpuMs: nanoseconds.reduce((sum, time) => sum + time, 0) / 1e6,
-  };
+  return { atMs: performance.now(), bytes: networkUsage(pid).bytes, cpuMs: cpuMs(pid) };
 }

@@ -1,9 +1,9 @@
 /** What an idle member costs its process, in a cluster of twenty with default options: `npx tsx bench/idle/main.ts`. */
 import { spawn } from 'node:child_process';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { cpuMs, memoryMiB } from '../../interop/harness/process-usage.ts';
 import { compileWorkers } from '../lib/compile.ts';
 import { MemberProcess, untilTogether } from '../lib/members.ts';
-import { cpuMs, memoryMiB } from '../lib/process-usage.ts';
 import { sized } from '../lib/quick.ts';
 import { writeFigures } from '../lib/report.ts';
 

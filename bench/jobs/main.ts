@@ -4,6 +4,7 @@ import { compileWorkers, workerFile } from '../lib/compile.ts';
 import { sized } from '../lib/quick.ts';
 import { startRedis } from '../lib/redis.ts';
 import { writeFigures } from '../lib/report.ts';
+import { percentile } from '../lib/statistics.ts';
 import { WorkerGroup } from '../lib/worker-group.ts';
 import type { JobsRequest } from './workers/jobs.ts';
 
@@ -34,10 +35,6 @@ async function heapMiB(): Promise<number> {
   return Math.max(...(await ask({ type: 'heap' }))) / 2 ** 20;
 }
 
-function quantile(values: readonly number[], q: number): number {
-  return values.toSorted((a, b) => a - b)[Math.ceil(q * values.length) - 1] ?? Number.NaN;
-}
-
 for (const by of KINDS) await round(by, BURST);
 const single = { redis: [] as number[], ours: [] as number[] };
 for (let i = 0; i < SINGLE_ROUNDS; i++) {
@@ -57,7 +54,7 @@ const [early, late] = [heaps.slice(0, heaps.length / 2), heaps.slice(heaps.lengt
 workers[Symbol.dispose]();
 redis.stop();
 
-const p99 = quantile(single.redis, 0.99);
+const p99 = percentile(single.redis, 0.99);
 writeFigures(
   'jobs',
   {
@@ -69,10 +66,10 @@ writeFigures(
     ],
   },
   [
-    { what: 'delay p50, Redis', unit: 'ms', value: quantile(single.redis, 0.5) },
-    { what: 'delay p50, ours', unit: 'ms', value: quantile(single.ours, 0.5) },
+    { what: 'delay p50, Redis', unit: 'ms', value: percentile(single.redis, 0.5) },
+    { what: 'delay p50, ours', unit: 'ms', value: percentile(single.ours, 0.5) },
     { what: 'delay p99, Redis', unit: 'ms', value: p99 },
-    { what: 'delay p99, ours', unit: 'ms', value: quantile(single.ours, 0.99), atMost: p99 + 20 },
+    { what: 'delay p99, ours', unit: 'ms', value: percentile(single.ours, 0.99), atMost: p99 + 20 },
     { what: 'last of 1,000 jobs due together, Redis', unit: 'ms', value: burst.redis },
     { what: 'last of 1,000 jobs due together, ours', unit: 'ms', value: burst.ours, atMost: 2000 },
     { what: 'peak heap in the first 50,000 runs', unit: 'MiB', value: Math.max(...early) },

@@ -1,6 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
-import { type Sampler, startSampler } from './sampler.ts';
+import { Program } from './program.ts';
+import type { Sampler } from './sampler.ts';
 
 const source = fileURLToPath(new URL('../go', import.meta.url));
 const binaryOf = (name: string): string =>
@@ -24,11 +25,11 @@ export function buildGoPeer(): string {
   const run = (...args: string[]) => execFileSync('go', args, { cwd: source, encoding: 'utf8' });
   const modules = ['github.com/grafana/dskit', 'github.com/hashicorp/go-msgpack'];
   return [run('env', 'GOVERSION'), run('list', '-m', ...modules)]
-    .map((text) => text.trim())
+    .flatMap((text) => text.trim().split('\n'))
     .join(', ');
 }
 
 /** A fresh Go peer with one processor, as ours has one thread. */
 export function startGoPeer(): Sampler {
-  return startSampler(binaryOf('peer'), [], { GOMAXPROCS: '1' });
+  return new Program([binaryOf('peer')], { GOMAXPROCS: '1' });
 }

@@ -74,8 +74,8 @@ export async function measurePair(
   for (let turn = 0; turn <= options.turns; turn += 1) {
     const ms = turn === 0 ? options.ms * WARM_UP : options.ms;
     const request = { params: claim.params, ms };
-    const theirs = await sides.peer.sample({ bench: claim.bench, ...request });
-    const own = await sides.ours.sample({ bench: claim.bench, ...request });
+    const { nsPerOp: theirs } = await sides.peer.ask({ bench: claim.bench, ...request });
+    const { nsPerOp: own } = await sides.ours.ask({ bench: claim.bench, ...request });
     if (turn === 0) continue;
     peer.push(theirs);
     ours.push(own);

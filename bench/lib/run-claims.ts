@@ -2,8 +2,9 @@ import { parseArgs } from 'node:util';
 import { workerArgs } from './compile.ts';
 import { missTarget } from './outcome.ts';
 import { type Claim, measurePair, type PairResult, resultOf, row, type Samples } from './pair.ts';
+import { Program } from './program.ts';
 import { sized } from './quick.ts';
-import { type Sampler, startSampler } from './sampler.ts';
+import type { Sampler } from './sampler.ts';
 
 /** How a benchmark script was called. */
 export interface RunOptions {
@@ -36,7 +37,7 @@ export function readOptions(): RunOptions {
 
 /** A fresh process of ours. */
 function startOurs(): Sampler {
-  return startSampler(process.execPath, workerArgs('lib/workers/main'));
+  return new Program([process.execPath, ...workerArgs('lib/workers/main')]);
 }
 
 /**
@@ -53,8 +54,8 @@ export async function runClaims(
   const results: PairResult[] = [];
   for (let round = 1; round <= options.rounds; round += 1) {
     for (const claim of wanted) {
-      await using peer = startPeer();
-      await using ours = startOurs();
+      using peer = startPeer();
+      using ours = startOurs();
       const samples = await measurePair(claim, { peer, ours }, options);
       const all = [...(measured.get(claim) ?? []), samples];
       measured.set(claim, all);

@@ -2,11 +2,13 @@
  * What one of our members costs in a cluster of dskit's: `npx tsx bench/mixed/main.ts [NAME]`. It takes half an hour. A name
  * only prints that cluster.
  */
+
 import { versionOf } from '../../interop/harness/releases.ts';
 import { compileWorkers } from '../lib/compile.ts';
 import { buildGoPeer } from '../lib/go-peer.ts';
 import { sized } from '../lib/quick.ts';
 import { type Figure, printFigures, writeFigures } from '../lib/report.ts';
+import { RATE_ROUNDS } from '../lib/statistics.ts';
 import {
   type Measurement,
   measure,
@@ -18,11 +20,8 @@ import {
 } from './measure.ts';
 
 /** V8 is still compiling. */
-const COLD: Window = sized({ fromMs: 90_000, lengthMs: 60_000 }, { fromMs: 1000, lengthMs: 2000 });
-const WARM: Window = sized(
-  { fromMs: 1_200_000, lengthMs: 120_000 },
-  { fromMs: 4000, lengthMs: 2000 },
-);
+const COLD: Window = sized({ fromMs: 90_000, roundMs: 30_000 }, { fromMs: 1000, roundMs: 2000 });
+const WARM: Window = sized({ fromMs: 1_200_000, roundMs: 60_000 }, { fromMs: 4000, roundMs: 2000 });
 const TINY = { members: 2, instances: 3, tokens: 16 };
 const SHAPES: readonly (Shape & { readonly windows: readonly Window[] })[] = sized(
   [
@@ -60,8 +59,8 @@ for (const shape of SHAPES.filter(({ name }) => name.startsWith(only ?? ''))) {
 const notes = [
   'Each side is a process that follows the ring of one cluster of dskit members, with default settings and heartbeats every 15 s.',
   'TLS (P-256 keys) has ten such members, and the large ring two, as each needs a third of a core. Bare Node only accepts and dials as often as the observer does.',
-  `Cells have the share of a core over ${COLD.lengthMs / 1000} s, from ${COLD.fromMs / 1000} s after the start, and the RSS. V8 is still compiling then.`,
-  `The warm row has the same processes over ${WARM.lengthMs / 1000} s, from ${WARM.fromMs / 1000} s after the start. The observers are scraped only outside these windows.`,
+  `Cells have the share of a core and the RSS. The share is the median of ${RATE_ROUNDS} consecutive rounds of ${COLD.roundMs / 1000} s, from ${COLD.fromMs / 1000} s after the start. V8 is still compiling then.`,
+  `The warm row has the same processes in rounds of ${WARM.roundMs / 1000} s, from ${WARM.fromMs / 1000} s after the start. The observers are scraped only outside these windows.`,
   '',
   `| cluster | ${COLUMNS.map(([, title]) => title).join(' | ')} | accepts, dials per second |`,
   `|${'---|'.repeat(COLUMNS.length + 2)}`,

@@ -1,17 +1,17 @@
-import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
-import { once } from 'node:events';
-import { readdirSync, readFileSync } from 'node:fs';
+import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
-import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { assert } from '@ml/runtime';
 import { eventually } from '../../interop/harness/eventually.ts';
 import { freePort } from '../../interop/harness/ports.ts';
+import { cpuMs, rssMiB } from '../../interop/harness/process-usage.ts';
 import { ALL_RELEASES, builtRelease, programOnRelease } from '../../interop/harness/releases.ts';
 import { workerFile } from '../lib/compile.ts';
 import { buildGo } from '../lib/go-peer.ts';
+import { Program } from '../lib/program.ts';
 import { isQuick, sized } from '../lib/quick.ts';
+import { medianRate, RATE_ROUNDS } from '../lib/statistics.ts';
 import type { Load } from './workers/bare.ts';
 
 /** A cluster of dskit members. */
@@ -27,8 +27,10 @@ export interface Shape {
 export interface Window {
   /** Since the start of the sides. */
   readonly fromMs: number;
-  readonly lengthMs: number;
+  readonly roundMs: number;
 }
+
+type Child = Program<Load>;
 
 interface Usage {
   readonly corePercent: number;
@@ -52,6 +54,8 @@ const CERTIFICATE = path('../.build/mixed.pem');
 const TLS = { certPath: CERTIFICATE, caPath: CERTIFICATE, keyPath: path('../.build/mixed.key') };
 /** How often the bare program is told the observer's rates, as a Prometheus server would scrape it. */
 const SCRAPE_MS = sized(15_000, 1000);
+
+const start = (...command: readonly string[]): Child => new Program(command);
 
 /** Makes a certificate. */
 export function prepare(): void {
@@ -84,14 +88,14 @@ export async function measure(
   const flags = ['bind-addr=127.0.0.1', 'bind-port=0', ...(hasTls ? tlsFlags : [])].map(
     (flag) => `-memberlist.${flag}`,
   );
-  const worker = (name: string, ...args: readonly string[]): Program =>
-    new Program(
+  const worker = (name: string, ...args: readonly string[]): Child =>
+    start(
       process.execPath,
       workerFile(`mixed/workers/${name}`),
       ...args,
       hasTls ? JSON.stringify(TLS) : '',
     );
-  using cluster = new Program(
+  using cluster = start(
     peer,
     ...flags,
     `-members=${members}`,
@@ -100,8 +104,8 @@ export async function measure(
   );
   const seed: string = await cluster.latest();
   flags.push(`-memberlist.join=${seed}`);
-  const observerOf = (checkout: string, httpPort: number): Program =>
-    new Program(
+  const observerOf = (checkout: string, httpPort: number): Child =>
+    start(
       process.execPath,
       join(checkout, 'apps/server/dist/main.js'),
       ...flags,
@@ -112,14 +116,9 @@ export async function measure(
       '-log.level=error',
     );
   const [httpPort, earlierPort] = [await freePort('127.0.0.1'), await freePort('127.0.0.1')];
-  using dskit = new Program(peer, ...flags);
+  using dskit = start(peer, ...flags);
   using joinKv = worker('reader', seed);
-  using earlierJoinKv = new Program(
-    process.execPath,
-    released,
-    seed,
-    hasTls ? JSON.stringify(TLS) : '',
-  );
+  using earlierJoinKv = start(process.execPath, released, seed, hasTls ? JSON.stringify(TLS) : '');
   using observer = observerOf(path('../..'), httpPort);
   using earlierObserver = observerOf(release, earlierPort);
   using bare = worker('bare');
@@ -161,8 +160,8 @@ export async function measure(
       rates = { received: perS('received'), sent: perS('sent') };
       await imitate(rates, bare, partner);
     }
-    measurements.push({ window, usageOf: await usagesOver(window.lengthMs, sides), rates });
-    ms += window.lengthMs;
+    measurements.push({ window, usageOf: await usagesOver(window.roundMs, sides), rates });
+    ms += RATE_ROUNDS * window.roundMs;
     // A side that has fallen out of the cluster would look cheap.
     await checkHealth();
     total = await scrape(httpPort);
@@ -171,26 +170,22 @@ export async function measure(
 }
 
 /** Makes the bare program dial and accept at these rates. */
-async function imitate(
-  { sent, received }: Packets,
-  bare: Program,
-  partner: Program,
-): Promise<void> {
+async function imitate({ sent, received }: Packets, bare: Child, partner: Child): Promise<void> {
   bare.tell({ ...(await partner.latest<{ port: number }>()), perS: sent, resumes: true });
   partner.tell({ ...(await bare.latest<{ port: number }>()), perS: received, resumes: false });
 }
 
+/** The CPU time is the median of the rounds. */
 async function usagesOver(
-  lengthMs: number,
-  sides: Readonly<Record<Side, Program>>,
+  roundMs: number,
+  sides: Readonly<Record<Side, Child>>,
 ): Promise<Measurement['usageOf']> {
-  const before = Object.values(sides).map((one) => ({ one, cpuMs: one.cpuMs }));
-  await sleep(lengthMs);
-  const usages = new Map(
-    before.map(({ one, cpuMs }) => [
-      one,
-      { corePercent: ((one.cpuMs - cpuMs) / lengthMs) * 100, rssMiB: one.rssMiB },
-    ]),
+  const usages = new Map<Child, Usage>();
+  await Promise.all(
+    Object.values(sides).map(async (one) => {
+      const msPerS = await medianRate(() => cpuMs(one.pid), roundMs);
+      usages.set(one, { corePercent: msPerS / 10, rssMiB: rssMiB(one.pid) });
+    }),
   );
   return (side) => {
     const usage = usages.get(sides[side]);
@@ -211,47 +206,4 @@ async function scrape(port: number): Promise<Packets & Health> {
     sent: value('tcp_transport_packets_sent_total'),
     healthy: value('ring_members\\S*"ACTIVE"\\S*'),
   };
-}
-
-/** A process that prints lines of JSON. */
-class Program implements Disposable {
-  readonly #child: ChildProcess;
-  readonly #started: Promise<unknown>;
-  #line = '';
-
-  constructor(command: string, ...args: readonly string[]) {
-    const child = spawn(command, args, { stdio: ['pipe', 'pipe', 'inherit'] });
-    const lines = createInterface(child.stdout).on('line', (line) => {
-      this.#line = line;
-    });
-    this.#child = child;
-    this.#started = once(lines, 'line');
-  }
-
-  /** Of all threads. The scheduler's own count is exact, unlike the ticks in `stat`. */
-  get cpuMs(): number {
-    const tasks = `/proc/${this.#child.pid}/task`;
-    const runNs = readdirSync(tasks).map(
-      (task) => readFileSync(`${tasks}/${task}/schedstat`, 'utf8').split(' ')[0],
-    );
-    return runNs.reduce((ms, ns) => ms + Number(ns) / 1e6, 0);
-  }
-
-  get rssMiB(): number {
-    const status = readFileSync(`/proc/${this.#child.pid}/status`, 'utf8');
-    return Number(/^VmRSS:\s*(\d+) kB/m.exec(status)?.[1]) / 1024;
-  }
-
-  async latest<T>(): Promise<T> {
-    await this.#started;
-    return JSON.parse(this.#line);
-  }
-
-  tell(load: Load): void {
-    this.#child.stdin?.write(`${JSON.stringify(load)}\n`);
-  }
-
-  [Symbol.dispose](): void {
-    this.#child.kill('SIGKILL');
-  }
 }

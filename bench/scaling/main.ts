@@ -1,13 +1,13 @@
 /** What an idle ring and an idle store cost, beside ckit and 0.5.0: `npx tsx bench/scaling/main.ts`. Needs root and Go. */
-import { type ChildProcess, spawn } from 'node:child_process';
-import { once } from 'node:events';
-import { readFileSync } from 'node:fs';
+
 import { setTimeout as sleep } from 'node:timers/promises';
+import { cpuMs, memoryMiB, networkUsage } from '../../interop/harness/process-usage.ts';
 import { compileWorkers, workerFile, workerOnRelease } from '../lib/compile.ts';
 import { buildGo } from '../lib/go-peer.ts';
-import { cpuMs, memoryMiB } from '../lib/process-usage.ts';
+import { IN_NAMESPACE, Program } from '../lib/program.ts';
 import { sized } from '../lib/quick.ts';
 import { type Figure, writeFigures } from '../lib/report.ts';
+import { medianRate, RATE_ROUNDS } from '../lib/statistics.ts';
 
 /** 0.5.0, the last release without heartbeat vectors and digests. */
 const RELEASE = '2cd70f14';
@@ -23,58 +23,38 @@ const STORE_SIZE = sized(12, 2);
 /** ckit takes this long to open its connections among 50. */
 const WARM_MS = sized(200_000, 0);
 /** A multiple of the push/pull interval. */
-const WINDOW_MS = sized(120_000, 3000);
+const ROUND_MS = sized(60_000, 3000);
 
 compileWorkers();
 const current = workerFile('scaling/workers/member');
 const released = await workerOnRelease(RELEASE, 'scaling/workers/member');
 const ckit = buildGo('ckit');
-const children: ChildProcess[] = [];
-process.once('exit', () => {
-  for (const child of children) child.kill('SIGKILL');
-});
 const rows: { readonly size: number; readonly text: string }[] = [];
 /** Resolves when the clusters so far have formed. Forming takes much CPU time, so they take turns. */
 let formed: Promise<unknown> = Promise.resolve();
 
-async function start(command: readonly string[]): Promise<ChildProcess> {
-  const args = ['--net', 'sh', '-c', 'ip link set lo up && exec "$@"', 'sh', ...command];
-  const child = spawn('unshare', args, { stdio: ['ignore', 'pipe', 'inherit'] });
-  children.push(child);
-  await once(child.stdout, 'data', { signal: AbortSignal.timeout(300_000) });
-  return child;
+async function start(command: readonly string[]): Promise<Program> {
+  const program = new Program([...IN_NAMESPACE, ...command]);
+  await program.nextLine();
+  return program;
 }
 
 /** Runs a cluster in a new network namespace, and adds its row to the table. */
 async function measure(what: string, size: number, ...command: readonly string[]) {
   const starting = formed.then(() => start([...command, `${size}`]));
   formed = starting;
-  const child = await starting;
-  const { pid = 0 } = child;
-  const read = (file: string, pattern: RegExp): number =>
-    Number(pattern.exec(readFileSync(`/proc/${pid}/net/${file}`, 'utf8'))?.[1]);
-  const carried = (): number => read('dev', /lo:\s*(\d+)/);
-  try {
-    await formed;
-    await sleep(WARM_MS);
-    const before = { bytes: carried(), cpuMs: cpuMs(pid) };
-    await sleep(WINDOW_MS);
-    const bytes = ((carried() - before.bytes) * 1000) / WINDOW_MS / size;
-    const cpu = ((cpuMs(pid) - before.cpuMs) * 100) / WINDOW_MS / size;
-    const [memory, sockets] = [memoryMiB(pid) / size, read('sockstat', /TCP: inuse (\d+)/) / size];
-    const cells = [
-      what,
-      size,
-      bytes.toFixed(0),
-      cpu.toFixed(3),
-      memory.toFixed(1),
-      sockets.toFixed(0),
-    ];
-    rows.push({ size, text: `| ${cells.join(' | ')} |` });
-    return { bytes, cpu };
-  } finally {
-    child.kill('SIGKILL');
-  }
+  using cluster = await starting;
+  const { pid } = cluster;
+  await formed;
+  await sleep(WARM_MS);
+  const [bytes, cpu] = await Promise.all([
+    medianRate(() => networkUsage(pid).bytes / size, ROUND_MS),
+    medianRate(() => cpuMs(pid) / 10 / size, ROUND_MS),
+  ]);
+  const [memory, sockets] = [memoryMiB(pid) / size, networkUsage(pid).sockets / size];
+  const cells = [bytes.toFixed(0), cpu.toFixed(3), memory.toFixed(1), sockets.toFixed(0)];
+  rows.push({ size, text: `| ${what} | ${size} | ${cells.join(' | ')} |` });
+  return { bytes, cpu };
 }
 
 async function ring({ size, maxBytes, maxCpuRatio }: (typeof RINGS)[number]): Promise<Figure[]> {
@@ -124,7 +104,7 @@ const table = [
   ...rows.sort((a, b) => a.size - b.size || a.text.localeCompare(b.text)).map(({ text }) => text),
 ];
 const notes = [
-  `Each cluster is one process with default options. All run at once, and are measured for ${WINDOW_MS / 1000} s after ${WARM_MS / 1000} s.`,
+  `Each cluster is one process with default options. All run at once. Rates are medians of ${RATE_ROUNDS} consecutive rounds of ${ROUND_MS / 1000} s, after ${WARM_MS / 1000} s.`,
   'Figures are those of the process, divided by its members, which share compiled code. Bytes include TCP and IP headers.',
   'grafana/ckit has no heartbeats and no store.',
   '',

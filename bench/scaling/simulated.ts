@@ -3,7 +3,7 @@ import { createMemberlistKv, type MemberlistKv } from '@ml/kv';
 import { type JoinedRing, joinRing, Reporting, ringCodec } from '@ml/ring';
 import { VirtualRuntime } from '@ml/runtime/virtual';
 import { SimNetwork } from '@ml/transport/sim';
-import { memoryMiB } from '../lib/process-usage.ts';
+import { memoryMiB } from '../../interop/harness/process-usage.ts';
 import { sized } from '../lib/quick.ts';
 import { writeFigures } from '../lib/report.ts';
 

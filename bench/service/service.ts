@@ -2,8 +2,8 @@ import { type ChildProcess, fork } from 'node:child_process';
 import { once } from 'node:events';
 import { Pool } from 'undici';
 import { freePort } from '../../interop/harness/ports.ts';
+import { cpuMs } from '../../interop/harness/process-usage.ts';
 import { workerFile } from '../lib/compile.ts';
-import { cpuMs } from '../lib/process-usage.ts';
 import { WorkerGroup } from '../lib/worker-group.ts';
 import type { ReplicaOptions, ReplicaRequest, Side } from './workers/service.ts';
 

@@ -1,4 +1,3 @@
-import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { execPath } from 'node:process';
 import { serverMain } from '../../harness/build.ts';
@@ -8,6 +7,7 @@ import type { FaultSite } from '../../harness/faultnet.ts';
 import { GoPeers } from '../../harness/go-peer.ts';
 import { ManagedProcess } from '../../harness/managed-process.ts';
 import { BUILD_DIR } from '../../harness/paths.ts';
+import { rssMiB } from '../../harness/process-usage.ts';
 import { type Item, instanceText, type MemberSettings, type MemberView } from './protocol.ts';
 
 const ITEMS_KEY = 'chaos/items';
@@ -63,7 +63,7 @@ export async function startGoMember(place: MemberPlace): Promise<RunningMember> 
         deaths: events.flatMap(({ type, to, member }) =>
           type === 'member' && to === 'dead' && member !== undefined ? [member] : [],
         ),
-        memoryBytes: await memoryOf(process.pid),
+        memoryBytes: rssMiB(process.pid) * 2 ** 20,
       };
     },
   };
@@ -105,9 +105,4 @@ const PROGRAM = join(BUILD_DIR, 'chaos/member-program.js');
 export async function buildMemberProgram(): Promise<void> {
   await serverMain();
   await bundleProgram(join(import.meta.dirname, 'member-program.ts'), PROGRAM);
-}
-
-async function memoryOf(pid: number): Promise<number> {
-  const status = await readFile(`/proc/${pid}/status`, 'utf8');
-  return 1024 * Number(/VmRSS:\s+(\d+) kB/.exec(status)?.[1]);
 }
