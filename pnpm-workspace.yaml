@@ -19,6 +19,8 @@ ignoredBuiltDependencies:
   - esbuild
   - protobufjs
 managePackageManagerVersions: false
+# @ml/runtime has @ml/config and @ml/wire as optional peers, for its deprecated entry points.
+ignoreWorkspaceCycles: true
 overrides:
   # Keyv's tests for stores bring these, but do not use them. sqlite3 would be compiled.
   "@keyv/test-suite>sqlite3": "-"

@@ -28,7 +28,9 @@ export async function runServer(command: RunCommand): Promise<number> {
   opened = server;
   const { version, revision } = buildInfo(process.env);
   const { member, url } = server;
-  log.info({ version, revision, node: member.cluster.kv.name, http: url }, 'starting');
+  // The URL has a loopback address even if other machines can connect.
+  const listen = config.server.httpListenAddress || 'all addresses';
+  log.info({ version, revision, node: member.cluster.kv.name, listen, http: url }, 'starting');
   if (knowledge.showsWorkers) log.info({ url: `${url}/ui/` }, 'serving the console');
   logConfig(command, log);
   return await runUntilStopped(server, stop, log, !knowledge.showsWorkers);
