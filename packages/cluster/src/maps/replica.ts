@@ -79,7 +79,8 @@ export class MapReplica implements Feature {
         settings.maxTombstoneBytes,
         memory.settings.maxBytes * TOMBSTONE_SHARE,
       ),
-      hasRoom: (bytes) => memory.hasRoomToReplicate(bytes) || this.#onOverflow(),
+      hasRoom: (bytes, resizeBytes) =>
+        memory.hasRoomToReplicate(bytes, resizeBytes) || this.#onOverflow(),
       onChange: (entry, oldJson, oldStamp) => {
         if (!this.#isWriting) this.persistence?.merged(entry, oldJson, oldStamp);
         if (oldJson !== undefined || entry.json !== undefined) this.feed.publish(entry);

@@ -22,6 +22,8 @@ const SURE_HEAP_SHARE = 0.6;
  */
 const FULL_FOR_WRITES = 0.72;
 const FULL_FOR_REPLICATION = 0.89;
+/** The limit while a hash table is resized, and exists twice. V8 fails that allocation from about 95 % on. */
+const FULL_WHILE_RESIZING = 0.93;
 /**
  * A new member can need a little more heap than the one that it replaces. It may add this share of the heap to the data that it
  * has loaded, until the heap is as full as the second share. Otherwise a deploy would stop the writes of a nearly full cluster.
@@ -137,10 +139,15 @@ export class MemoryBudget {
     return `the maps take ${this.keptBytes} bytes of heap, and memory.maxBytes is ${this.settings.maxBytes}${rest}; delete items, or raise the heap limit or that option`;
   }
 
-  hasRoomToReplicate(bytes: number): boolean {
+  /** @param resizeBytes the size of a new hash table that storing these bytes would allocate */
+  hasRoomToReplicate(bytes: number, resizeBytes: number = 0): boolean {
     const share = this.#headroom === undefined ? REPLICATED_SHARE : 1;
     if (bytes <= 0) return true;
-    const ceilingBytes = this.#ceilingAt(FULL_FOR_REPLICATION, SMALL_FOR_REPLICATION);
+    const fullShare = Math.min(
+      FULL_FOR_REPLICATION,
+      FULL_WHILE_RESIZING - resizeBytes / this.#heapLimitBytes,
+    );
+    const ceilingBytes = this.#ceilingAt(fullShare, SMALL_FOR_REPLICATION);
     return (
       this.keptBytes + bytes <=
       Math.min(ceilingBytes, this.#limit(share, FULL_FOR_REPLICATION, bytes))
@@ -198,6 +205,11 @@ export class MemoryBudget {
 /** The heap that text takes. V8 needs two bytes for each character if one is beyond Latin-1. */
 export function heapOfText(text: string): number {
   return BEYOND_LATIN_1.test(text) ? 2 * text.length : text.length;
+}
+
+/** What a `Map` of this size allocates for its next key. V8 doubles it at each power of two, and a slot takes 28 bytes. */
+export function heapOfResize(size: number): number {
+  return (size & (size - 1)) === 0 ? 2 * 28 * size : 0;
 }
 
 function sum(parts: readonly (() => number)[]): number {

@@ -1,6 +1,6 @@
 import { Heap } from '@ml/runtime';
 import { utf8Length } from '@ml/wire';
-import { heapOfText } from '../../memory/budget.ts';
+import { heapOfResize, heapOfText } from '../../memory/budget.ts';
 import { type Hashed, HashTree, LEAVES } from './hash-tree.ts';
 import { hashOfKey, hashOfVersion, type Item, supersedes } from './item.ts';
 
@@ -29,7 +29,7 @@ export interface TableOptions {
   /** Called when a tombstone was dropped before its time, to stay within `maxTombstoneBytes`. */
   readonly onDropped: () => void;
   /** Whether an item that takes so much more heap can be stored. Default: always. */
-  readonly hasRoom?: (heapBytes: number) => boolean;
+  readonly hasRoom?: (heapBytes: number, resizeBytes: number) => boolean;
 }
 
 type Row = { -readonly [Field in keyof Entry]: Entry[Field] } & {
@@ -131,11 +131,13 @@ export class Table {
 
   /** Stores an item if it supersedes the current version. Returns the entry if so. */
   merge(item: Item): Entry | undefined {
-    const known = this.#shelves.get(item.map)?.rows.get(item.key);
+    const rows = this.#shelves.get(item.map)?.rows;
+    const known = rows?.get(item.key);
     if (known !== undefined && !supersedes(item, known)) return undefined;
     const bytes = bytesOf(item);
     const growth = heapOf(item, bytes) - (known === undefined ? 0 : heapOf(known, known.bytes));
-    if (item.json !== undefined && this.#options.hasRoom?.(growth) === false) {
+    const resizeBytes = known === undefined ? heapOfResize(rows?.size ?? 0) : 0;
+    if (item.json !== undefined && this.#options.hasRoom?.(growth, resizeBytes) === false) {
       this.#refused += 1;
       return undefined;
     }
