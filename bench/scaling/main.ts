@@ -20,6 +20,7 @@ const RINGS = sized(
   [{ size: 2, maxBytes: 3000, maxCpuRatio: 1 }],
 );
 const STORE_SIZE = sized(12, 2);
+const FORM_LIMIT_MS = 300_000;
 /** ckit takes this long to open its connections among 50. */
 const WARM_MS = sized(200_000, 0);
 /** A multiple of the push/pull interval. */
@@ -35,7 +36,8 @@ let formed: Promise<unknown> = Promise.resolve();
 
 async function start(command: readonly string[]): Promise<Program> {
   const program = new Program([...IN_NAMESPACE, ...command]);
-  await program.nextLine();
+  const overdue = setTimeout(() => program[Symbol.dispose](), FORM_LIMIT_MS);
+  await program.nextLine().finally(() => clearTimeout(overdue));
   return program;
 }
 
