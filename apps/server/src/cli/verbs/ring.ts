@@ -130,7 +130,7 @@ function keysLine({ ring, keys, outage }: ClusterView, hedge: string): string | 
   if (outage === true && (ring.strategy === 'list' || lost < 1))
     return 'No instance of this ring can serve.';
   if (ring.strategy === 'list') return undefined;
-  return `Keys${hedge}: ${percent(all)} have all replicas, ${percent(enough)} have enough, ${percent(lost)} cannot be written.`;
+  return `Keys${hedge}: ${percent(all)} have all replicas, ${percent(enough)} have only a quorum, ${percent(lost)} cannot be written.`;
 }
 
 /** The partitions without a healthy owner first. */
