@@ -2,6 +2,7 @@
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { cpuMs, memoryMiB, networkUsage } from '../../interop/harness/process-usage.ts';
+import { PRE_VECTOR_RELEASE } from '../../interop/harness/releases.ts';
 import { compileWorkers, workerFile, workerOnRelease } from '../lib/compile.ts';
 import { buildGo } from '../lib/go-peer.ts';
 import { IN_NAMESPACE, Program } from '../lib/program.ts';
@@ -9,8 +10,6 @@ import { sized } from '../lib/quick.ts';
 import { type Figure, writeFigures } from '../lib/report.ts';
 import { medianRate, RATE_ROUNDS } from '../lib/statistics.ts';
 
-/** 0.5.0, the last release without heartbeat vectors and digests. */
-const RELEASE = '2cd70f14';
 const RINGS = sized(
   [
     { size: 3, maxBytes: 3000, maxCpuRatio: 1 },
@@ -28,7 +27,7 @@ const ROUND_MS = sized(60_000, 3000);
 
 compileWorkers();
 const current = workerFile('scaling/workers/member');
-const released = await workerOnRelease(RELEASE, 'scaling/workers/member');
+const released = await workerOnRelease(PRE_VECTOR_RELEASE, 'scaling/workers/member');
 const ckit = buildGo('ckit');
 const rows: { readonly size: number; readonly text: string }[] = [];
 /** Resolves when the clusters so far have formed. Forming takes much CPU time, so they take turns. */

@@ -22,7 +22,11 @@ export const ALL_RELEASES = [
   '9067563f', // 0.3.0
   '082a4ca4', // 0.4.0
   '2cd70f14', // 0.5.0
+  '0c9446ea', // 0.6.0
 ] as const;
+
+/** 0.5.0, the last release without heartbeat vectors and digests. */
+export const PRE_VECTOR_RELEASE = '2cd70f14';
 
 /** The version by which users know a release. */
 export function versionOf(commit: string): string {

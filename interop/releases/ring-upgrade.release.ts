@@ -4,11 +4,9 @@ import { expect, onTestFinished, test } from 'vitest';
 
 import { GoPeers } from '../harness/go-peer.ts';
 import { ManagedProcess } from '../harness/managed-process.ts';
-import { programOnRelease } from '../harness/releases.ts';
+import { PRE_VECTOR_RELEASE, programOnRelease } from '../harness/releases.ts';
 
 const CURRENT = join(import.meta.dirname, 'ring-watcher.mjs');
-/** 0.5.0, the last release without heartbeat vectors. */
-const RELEASE = '2cd70f14';
 /** The broadcasts that follow any join, and then a heartbeat timeout. */
 const MIXED_S = 22;
 
@@ -40,7 +38,7 @@ function instances() {
 }
 
 test('no instance is unhealthy in an upgrade to heartbeat vectors, or in its rollback', async () => {
-  const released = await programOnRelease(RELEASE, CURRENT);
+  const released = await programOnRelease(PRE_VECTOR_RELEASE, CURRENT);
   const { running, start, untilVectors, expectHealthy } = instances();
   async function replaceAll(prefix: string, program: string) {
     for (const at of [0, 1, 2]) {

@@ -12,7 +12,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { seededRandom } from '@ml/runtime';
-import { builtRelease } from '../../../../interop/harness/releases.ts';
+import { builtRelease, PRE_VECTOR_RELEASE } from '../../../../interop/harness/releases.ts';
 import { Explorer } from '../../src/swarm/program/explore.ts';
 import { RING_RULES } from '../../src/swarm/program/guarantees/ring-rules.ts';
 import { TASK_RULES } from '../../src/swarm/program/guarantees/task-rules.ts';
@@ -30,8 +30,6 @@ const SETTLE_MS = 40_000;
 export const FIRST_MIXED_SEED = 100_000;
 /** From here on, seeds also draw the options of `runPerKey()`. */
 export const FIRST_TASK_SEED = 200_000;
-/** 0.5.0, the last release without heartbeat vectors and digests. */
-const OLD_RELEASE = '2cd70f14';
 /** The roles that a cluster draws from, see worker.mjs. `r` is an instance of the old release. */
 const MIXES = ['i', 'i', 'i', 'iio', 'iis', 'iiosn', 'iiir', 'iiiosnr'];
 const MAIN = `const { ROLE } = process.env;
@@ -86,7 +84,7 @@ export async function guaranteeSearch(
   const isMixed = options.firstSeed + options.seeds > FIRST_MIXED_SEED;
   const checkouts = {
     current: checkout,
-    released: isMixed ? await builtRelease(OLD_RELEASE) : checkout,
+    released: isMixed ? await builtRelease(PRE_VECTOR_RELEASE) : checkout,
   };
   for (const [name, root] of Object.entries(checkouts)) {
     mkdirSync(join(folder, name));
