@@ -1,5 +1,4 @@
 // main.ts [--release COMMIT] [--only REGEX] [--parallel N]: runs the cells whose "row / column" matches, and prints each.
-import { setTimeout as delay } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 
 import { faultsOf, prepareMatrix, seconds } from './matrix.ts';
@@ -13,9 +12,7 @@ const total = queue.length;
 const runCell = await prepareMatrix(values.release);
 let failed = 0;
 
-async function work(_: unknown, index: number): Promise<void> {
-  // Processes that load at the same time would slow each other's first answers.
-  await delay(index * 5000);
+async function work(): Promise<void> {
   for (let cell = queue.shift(); cell !== undefined; cell = queue.shift()) {
     const outcome = await runCell(cell.row, cell.column);
     const faults = faultsOf(cell.setUp, cell.column, outcome);

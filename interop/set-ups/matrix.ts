@@ -2,6 +2,7 @@ import { rmSync } from 'node:fs';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
 import { serverMain } from '../harness/build.ts';
 import { bundleProgram } from '../harness/bundle-program.ts';
 import { BUILD_DIR, INTEROP_DIR } from '../harness/paths.ts';
@@ -22,6 +23,8 @@ export interface Outcome {
 
 /** How far the first answer may be from the time in the table. */
 const TOLERANCE_MS = 2000;
+/** Between the starts of two cells. Processes that load at the same time would slow each other's first answers. */
+const STAGGER_MS = 5000;
 /** They are true in every set-up here: no member has a secret or a values file. */
 const COMMON_WARNINGS = /anybody who|are lost: a values file/;
 const UNSHARE = 'unshare --net --mount --uts --pid --fork --kill-child --mount-proc'.split(' ');
@@ -39,7 +42,11 @@ export async function prepareMatrix(
     member: release ? await programOnRelease(release, member) : await compile('member-program'),
   };
   const runner = await compile('cell-program');
+  let nextStartAt = 0;
   return async (row, column) => {
+    const waitMs = Math.max(0, nextStartAt - performance.now());
+    nextStartAt = performance.now() + waitMs + STAGGER_MS;
+    await delay(waitMs);
     const folder = await mkdtemp(join(tmpdir(), 'ml-cell-'));
     try {
       const command = [

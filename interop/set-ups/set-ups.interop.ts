@@ -21,6 +21,7 @@ test.concurrent.for(cells)(
   '$title',
   { timeout: 300_000 },
   async ({ row, setUp, column }, { expect }) => {
-    expect(faultsOf(setUp, column, await runCell(row, column))).toEqual([]);
+    const faults = faultsOf(setUp, column, await runCell(row, column));
+    expect(faults, faults.join('; ')).toEqual([]);
   },
 );
