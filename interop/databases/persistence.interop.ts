@@ -7,6 +7,7 @@ import { seededRandom } from '@ml/runtime';
 import type pg from 'pg';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { BUILD_LIMIT_MS } from '../harness/build.ts';
+import { eventually } from '../harness/eventually.ts';
 import { ManagedProcess } from '../harness/managed-process.ts';
 import { INTEROP_DIR } from '../harness/paths.ts';
 import { freePort } from '../harness/ports.ts';
@@ -215,8 +216,11 @@ describe('PostgreSQL', () => {
     const persist = postgresStore(admin, { table: 'odd' });
     const { cluster, map } = await open({ persist });
     await map.set('a', 1, WAIT);
-    // In the order in which a save locks them. Otherwise the two can deadlock.
-    await admin.query('DROP TABLE odd_maps_writers, odd_maps_keys, odd_maps');
+    // The member's transactions use the tables in several orders, so a DROP that waits for a lock can deadlock.
+    const tables = 'odd_maps_writers, odd_maps_keys, odd_maps';
+    await eventually(() => admin.query(`LOCK TABLE ${tables} NOWAIT; DROP TABLE ${tables}`), {
+      what: 'the tables are dropped',
+    });
     await map.set('b', 2, WAIT);
     await cluster.shutdown();
     expect(await stored({ persist })).toEqual({ a: 1, b: 2 });
