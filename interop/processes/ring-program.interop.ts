@@ -3,11 +3,12 @@ import { execPath } from 'node:process';
 import { setTimeout as delay } from 'node:timers/promises';
 import { expect, test } from 'vitest';
 
+import { bundleProgram } from '../harness/bundle-program.ts';
 import { Cleanup } from '../harness/cleanup.ts';
 import { ControlClient } from '../harness/control-client.ts';
 import { eventually } from '../harness/eventually.ts';
 import { ManagedProcess } from '../harness/managed-process.ts';
-import { INTEROP_DIR, REPOSITORY_DIR } from '../harness/paths.ts';
+import { BUILD_DIR, INTEROP_DIR, REPOSITORY_DIR } from '../harness/paths.ts';
 import type {
   RingProgramSettings,
   RingProgramStart,
@@ -22,6 +23,12 @@ const HOUR_MS = 3_600_000;
 const TAKEOVER_MS = 15_000;
 /** A new process must be ready after this time. */
 const READY_MS = 5000;
+/** Bundled, because loading the sources through tsx takes each process several seconds. */
+const PROGRAM = await bundleProgram(
+  join(INTEROP_DIR, 'harness/ring-program.ts'),
+  join(BUILD_DIR, 'ring-program.mjs'),
+  { conditions: ['@ml/source'] },
+);
 
 /** Programs in one ring, each a process. Disposal kills them. */
 class Programs implements AsyncDisposable {
@@ -34,12 +41,11 @@ class Programs implements AsyncDisposable {
       join: [...this.running.values()].map(({ address }) => address),
       clockAheadMs,
     };
-    const program = join(INTEROP_DIR, 'harness/ring-program.ts');
     const process = this.#cleanup.use(
       await ManagedProcess.start({
         name,
         command: execPath,
-        args: ['--import', 'tsx', '--conditions=@ml/source', program, JSON.stringify(settings)],
+        args: [PROGRAM, JSON.stringify(settings)],
         cwd: REPOSITORY_DIR,
       }),
     );
