@@ -10,9 +10,8 @@ import { jsonLww, LwwMap } from '../src/index.ts';
 import { kvMetrics } from '../src/metrics.ts';
 import { usageStatsCodec, versionsCodec } from '../src/pyroscope.ts';
 import { KvStore } from '../src/store/store.ts';
-import { DigestExchange } from '../src/sync/digest-exchange.ts';
 import { encodeDigestMessage, encodeVectorMessage } from '../src/sync/messages.ts';
-import { Vectors } from '../src/sync/vectors.ts';
+import { Sync } from '../src/sync/sync.ts';
 import { fromHex } from '../test/support/bytes.ts';
 import { vectorFile } from '../test/support/vectors.ts';
 
@@ -87,8 +86,7 @@ export function fuzzStore(_input: Uint8Array, random: Random): void {
   };
   const delegate = new KvDelegate({
     ...options,
-    vectors: new Vectors(options, parts),
-    digests: new DigestExchange(parts, false),
+    sync: new Sync(options, parts),
     isStarting: () => false,
     store,
     metrics,

@@ -8,9 +8,8 @@ import type { RejectReason, Via } from '../metrics.ts';
 import { MAX_KEY_BYTES } from '../store/key.ts';
 import { OpaquePairs } from '../store/opaque-pairs.ts';
 import type { KvStore, ReceivedPair } from '../store/store.ts';
-import type { DigestExchange } from '../sync/digest-exchange.ts';
 import { isSyncMessage } from '../sync/messages.ts';
-import type { Vectors } from '../sync/vectors.ts';
+import type { Sync } from '../sync/sync.ts';
 import { type LateCodecs, RING_CODEC_ID } from './late-codecs.ts';
 import { MergeQueue, type MergeQueueOptions } from './merge-queue.ts';
 import type { Observer } from './observer.ts';
@@ -26,8 +25,7 @@ interface Message extends ReceivedPair {
 
 export interface KvDelegateOptions extends MergeQueueOptions {
   readonly store: KvStore;
-  readonly vectors: Vectors;
-  readonly digests: DigestExchange;
+  readonly sync: Sync;
   readonly meta?: (() => Uint8Array) | undefined;
   readonly handOverUnknownCodecs: boolean;
   readonly tombstoneTimeoutMs: number;
@@ -82,7 +80,7 @@ export class KvDelegate implements Delegate, Disposable {
     metrics.receivedBroadcastsBytes.inc(bytes.length);
     if (isSyncMessage(bytes)) {
       try {
-        this.#options.vectors.onMessage(bytes);
+        this.#options.sync.channel.receive(bytes);
       } catch (err) {
         metrics.receivedBroadcastsInvalid.inc();
         this.#refuse('malformed', { via: 'gossip', from }, { bytes: bytes.length, err });
@@ -123,7 +121,7 @@ export class KvDelegate implements Delegate, Disposable {
     exchange: (request: Uint8Array) => Promise<Uint8Array>,
   ): Promise<boolean> {
     this.#queue.mergeNow();
-    return await this.#options.digests.reconcile(peer, (request) =>
+    return await this.#options.sync.digests.reconcile(peer, (request) =>
       exchange(this.#counted(request)),
     );
   }
@@ -132,7 +130,7 @@ export class KvDelegate implements Delegate, Disposable {
     if (this.#closed || !isSyncMessage(request)) return undefined;
     this.#queue.mergeNow();
     try {
-      return this.#counted(this.#options.digests.answer(request));
+      return this.#counted(this.#options.sync.digests.answer(request));
     } catch (_reportedByTheMerge) {
       return undefined;
     }
@@ -181,7 +179,7 @@ export class KvDelegate implements Delegate, Disposable {
 
   #split(state: Uint8Array): SplitState {
     try {
-      return splitPairs(isSyncMessage(state) ? this.#options.digests.unpack(state) : state);
+      return splitPairs(isSyncMessage(state) ? this.#options.sync.digests.unpack(state) : state);
     } catch (error) {
       return { pairs: [], problem: errorMessage(error) };
     }

@@ -19,9 +19,8 @@ import type { AnyMergeable, Mergeable } from '../codecs/mergeable.ts';
 import { KvOptionsError } from '../errors.ts';
 import { type KvMetrics, kvMetrics } from '../metrics.ts';
 import { KvStore } from '../store/store.ts';
-import { DigestExchange } from '../sync/digest-exchange.ts';
 import { announcingSync } from '../sync/protocol.ts';
-import { Vectors } from '../sync/vectors.ts';
+import { Sync } from '../sync/sync.ts';
 import { VALUES_KEY, valuesCodec } from '../values/codec.ts';
 import { MemberValues } from '../values/member-values.ts';
 import { TombstoneHorizon } from '../values/tombstone-horizon.ts';
@@ -53,7 +52,7 @@ export class KvMember {
   readonly lifecycle: Lifecycle = new Lifecycle();
   readonly #metrics: KvMetrics;
   readonly store: KvStore;
-  readonly vectors: Vectors;
+  readonly sync: Sync;
   readonly #delegate: KvDelegate;
   readonly joins: JoinSchedule;
   readonly values: MemberValues;
@@ -82,7 +81,7 @@ export class KvMember {
     this.runtime = runtime;
     this.#options = options;
     this.dependents = new Dependents(runtime);
-    const { retransmitFactor, label, defaultPort } = options.gossip;
+    const { retransmitFactor, defaultPort } = options.gossip;
     this.#metrics = kvMetrics({
       registerer: asRegisterer(options.metrics ?? noMetrics),
       figures: {
@@ -97,43 +96,17 @@ export class KvMember {
       signal: this.lifecycle.closed,
     });
     const log = new LimitedLog(runtime, { intervalMs: LOG_INTERVAL_MS });
-    const horizon = new TombstoneHorizon();
-    this.store = new KvStore({
-      ...options,
-      codecs: [beaconsCodec, valuesCodec, ...options.codecs],
-      metrics: this.#metrics,
-      log,
-      keepTombstonesFrom: ({ key, codecId, value }, nowUnixMs) =>
-        key === VALUES_KEY && codecId === valuesCodec.id ? horizon.of(value, nowUnixMs) : undefined,
-      delayWatchers: options.notifyIntervalMs > 0,
-      retransmitFactor,
-      maxMessageBytes: maxMessageBytes(options.transport, label),
-      members: () => this.#memberlist?.memberCount ?? 1,
-      isWithheld: (key, { value, codecId }) =>
-        this.#observer?.observes(key, codecId) === true ||
-        (options.propagationTracker === false && areAbandoned(value, runtime.clock.unixMs())),
-      onRemoval: (key, codecId, resend) => this.#observer?.repeat(key, codecId, resend),
-      mayRelay: (key, codecId) => this.#observer?.mayRelay(key, codecId) ?? true,
-      onReceived: (key, value) => this.dependents.onReceived(key, value),
-      isCarried: (publication) => this.vectors.carries(publication),
-      onDeleted: (key, isOwn) => {
-        const by = isOwn ? this.name : undefined;
-        this.journal.add(deletionEntry(key, by, runtime.clock.unixMs()));
-      },
-      onQueued: (isRelay) => this.#memberlist?.wakeGossip({ isRelay }),
-    });
+    this.store = this.#createStore(log);
     this.#lateCodecs = new LateCodecs(runtime, this.store.codecs);
-    const parts = {
+    this.sync = new Sync(options, {
       store: this.store,
       memberlist: () => this.#memberlist,
       observer: () => this.#observer,
-    };
-    this.vectors = new Vectors(options, parts);
-    this.#timers.push(this.vectors);
+    });
+    this.#timers.push(this.sync);
     this.#delegate = new KvDelegate({
       ...options,
-      vectors: this.vectors,
-      digests: new DigestExchange(parts, options.handOverUnknownCodecs),
+      sync: this.sync,
       lateCodecs: this.#lateCodecs,
       store: this.store,
       metrics: this.#metrics,
@@ -264,6 +237,36 @@ export class KvMember {
     return (this.#memberlist?.memberCount ?? 0) <= 1;
   }
 
+  #createStore(log: LimitedLog): KvStore {
+    const options = this.#options;
+    const { runtime, gossip } = options;
+    const horizon = new TombstoneHorizon();
+    return new KvStore({
+      ...options,
+      codecs: [beaconsCodec, valuesCodec, ...options.codecs],
+      metrics: this.#metrics,
+      log,
+      keepTombstonesFrom: ({ key, codecId, value }, nowUnixMs) =>
+        key === VALUES_KEY && codecId === valuesCodec.id ? horizon.of(value, nowUnixMs) : undefined,
+      delayWatchers: options.notifyIntervalMs > 0,
+      retransmitFactor: gossip.retransmitFactor,
+      maxMessageBytes: maxMessageBytes(options.transport, gossip.label),
+      members: () => this.#memberlist?.memberCount ?? 1,
+      isWithheld: (key, { value, codecId }) =>
+        this.#observer?.observes(key, codecId) === true ||
+        (options.propagationTracker === false && areAbandoned(value, runtime.clock.unixMs())),
+      onRemoval: (key, codecId, resend) => this.#observer?.repeat(key, codecId, resend),
+      mayRelay: (key, codecId) => this.#observer?.mayRelay(key, codecId) ?? true,
+      onReceived: (key, value) => this.dependents.onReceived(key, value),
+      isCarried: (publication) => this.sync.vectors.carries(publication),
+      onDeleted: (key, isOwn) => {
+        const by = isOwn ? this.name : undefined;
+        this.journal.add(deletionEntry(key, by, runtime.clock.unixMs()));
+      },
+      onQueued: (isRelay) => this.#memberlist?.wakeGossip({ isRelay }),
+    });
+  }
+
   async #start(): Promise<void> {
     const { gossip, transport, ping, alive, metrics, pool, eventLoop } = this.#options;
     this.lifecycle.enter('starting');
@@ -340,7 +343,7 @@ export class KvMember {
     if ((event.type === 'left' || event.type === 'died') && event.member.name !== this.name)
       this.#lastDeparture = event.type;
     this.#observer?.onEvent(event);
-    this.vectors.onEvent(event);
+    if (event.type !== 'rejoined') this.sync.onEvent(event);
     callHandler(
       () => this.#options.onEvent?.(event),
       (err) => this.runtime.log.error({ err }, 'onEvent failed'),

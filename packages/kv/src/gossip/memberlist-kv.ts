@@ -157,7 +157,7 @@ export class MemberlistKv implements AsyncDisposable {
 
   /** Lets vectors carry this member's heartbeats under a key whose codec has `heartbeats`. `joinRing()` calls it. K-81 */
   useVectors(key: string, writer: HeartbeatWriter): void {
-    this.#member.vectors.addWriter(key, writer);
+    this.#member.sync.vectors.addWriter(key, writer);
   }
 
   /** Replaces the encryption keys, as {@link Memberlist.setKeys}. */

@@ -7,8 +7,8 @@ import {
   isSyncMessage,
   type Vector,
 } from './messages.ts';
-import { understandsSync } from './protocol.ts';
-import type { SyncParts } from './vectors.ts';
+import type { SyncParts } from './parts.ts';
+import { understandsDigests } from './protocol.ts';
 
 type Summary = Pick<DigestMessage, 'root' | 'codecs' | 'vectors'>;
 
@@ -39,7 +39,7 @@ export class DigestExchange {
   ): Promise<boolean> {
     const { store, memberlist, observer } = this.#parts;
     const self = memberlist()?.self;
-    if (!(self && understandsSync(self) && understandsSync(peer)) || observer()) return false;
+    if (!(self && understandsDigests(self) && understandsDigests(peer)) || observer()) return false;
     const summary = this.#summary();
     const bytes = await exchange(encodeDigestMessage(summary));
     if (!isSyncMessage(bytes)) return false;

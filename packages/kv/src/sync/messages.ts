@@ -4,6 +4,8 @@ import type { Heartbeat } from '../codecs/heartbeats.ts';
 
 /** No pair starts with it, as there is no wire type 7, and no full state, as its first pair would have 4 GB. */
 const MARK = 0xff;
+/** The first field of a {@link VectorMessage}. */
+export const VECTOR_FIELD = 1;
 const HEARTBEAT_BYTES = 8;
 /** Upper bounds of what a timestamp's group, and a message with one vector, take beside their content. */
 const GROUP_BYTES = 20;
@@ -55,7 +57,7 @@ export function encodeVectorMessage(message: VectorMessage, maxBytes: number): U
   return split(heartbeats, roomBytes).map((part) => {
     const writer = markedWriter();
     writer
-      .message(1, () => writeVector(writer, { key, heartbeats: part }))
+      .message(VECTOR_FIELD, () => writeVector(writer, { key, heartbeats: part }))
       .text(2, from)
       .int64(3, Math.round(message.periodMs))
       .int64(4, Math.round(message.maxDelayMs))
@@ -72,7 +74,7 @@ export function decodeVectorMessage(bytes: Uint8Array): VectorMessage {
   let vector: Vector = { key: '', heartbeats: [] };
   let [from, periodMs, maxDelayMs, fallbackMs] = ['', 0, 0, 0];
   while (reader.next()) {
-    if (reader.field === 1) vector = reader.message(() => readVector(reader));
+    if (reader.field === VECTOR_FIELD) vector = reader.message(() => readVector(reader));
     else if (reader.field === 2) from = reader.text();
     else if (reader.field === 3) periodMs = reader.uint32();
     else if (reader.field === 4) maxDelayMs = reader.uint32();
@@ -117,7 +119,7 @@ export function decodeDigestMessage(bytes: Uint8Array): DigestMessage {
   return { root, codecs: new Map(codecs), digests: new Map(digests), vectors, wanted, pairs };
 }
 
-function markedWriter(): ProtobufWriter {
+export function markedWriter(): ProtobufWriter {
   return new ProtobufWriter().raw(Uint8Array.of(MARK));
 }
 

@@ -1,11 +1,16 @@
-import type { GossipConfig, Member, MemberEvent, Memberlist } from '@ml/gossip';
+import type { GossipConfig, Member, MemberEvent } from '@ml/gossip';
 import type { Runtime } from '@ml/runtime';
-import { utf8Length } from '@ml/wire';
 import type { HeartbeatWriter } from '../codecs/heartbeats.ts';
 import { checkKey } from '../store/key.ts';
 import type { Publication } from '../store/publisher.ts';
-import type { KvStore } from '../store/store.ts';
-import { decodeVectorMessage, encodeVectorMessage, type VectorMessage } from './messages.ts';
+import type { SyncChannel } from './channel.ts';
+import {
+  decodeVectorMessage,
+  encodeVectorMessage,
+  VECTOR_FIELD,
+  type VectorMessage,
+} from './messages.ts';
+import type { SyncParts } from './parts.ts';
 import { understandsSync } from './protocol.ts';
 import {
   MAX_DELAY_MS,
@@ -20,23 +25,11 @@ import { vectorRoute } from './vector-route.ts';
 const MAX_KEYS = 64;
 /** Answers to requests that are being sent at one time. */
 const MAX_ANSWERS = 8;
-/** What gossip adds to a message, apart from the label: its type, a checksum and encryption. */
-const PACKET_OVERHEAD_BYTES = 48;
-/** A longer user message cannot share a packet, or be a datagram. */
-const MAX_PACKET_BYTES = 60_000;
 
-/** The parts of a member that sync messages concern. */
-export interface SyncParts {
-  readonly store: KvStore;
-  readonly memberlist: () => Memberlist | undefined;
-  readonly observer: () => { observes(key: string, codecId: string): boolean } | undefined;
-}
-
-interface VectorsOptions {
+export interface VectorsOptions {
   readonly runtime: Runtime;
   readonly gossip: GossipConfig;
   readonly handOverUnknownCodecs: boolean;
-  readonly transport: { readonly maxPacketBytes: number };
 }
 
 /** Connects the heartbeat vectors of all keys with the store and the other members. K-81 */
@@ -44,18 +37,17 @@ export class Vectors implements Disposable {
   readonly #options: VectorsOptions;
   readonly #parts: SyncParts;
   readonly #gossipers = new Map<string, VectorGossiper>();
-  readonly #maxBytes: number;
+  readonly #channel: SyncChannel;
   #route: readonly Member[] = [];
   #routeUntil = Number.NEGATIVE_INFINITY;
   #answers = 0;
   #isClosed: boolean = false;
 
-  constructor(options: VectorsOptions, parts: SyncParts) {
-    const { maxPacketBytes = options.transport.maxPacketBytes, label } = options.gossip;
+  constructor(options: VectorsOptions, parts: SyncParts, channel: SyncChannel) {
     this.#options = options;
     this.#parts = parts;
-    this.#maxBytes =
-      Math.min(maxPacketBytes, MAX_PACKET_BYTES) - PACKET_OVERHEAD_BYTES - utf8Length(label);
+    this.#channel = channel;
+    channel.handle(VECTOR_FIELD, (packet) => this.#onMessage(packet));
   }
 
   /** From now on, vectors carry this member's heartbeats under the key while the cluster is calm. */
@@ -93,7 +85,7 @@ export class Vectors implements Disposable {
   }
 
   /** @throws {WireError | InvalidKeyError} */
-  onMessage(bytes: Uint8Array): void {
+  #onMessage(bytes: Uint8Array): void {
     const { store, memberlist } = this.#parts;
     const message = decodeVectorMessage(bytes);
     const { key, from, heartbeats } = message;
@@ -113,8 +105,8 @@ export class Vectors implements Disposable {
   }
 
   /** Until all members have heard of a change among them, their routes do not fit together. */
-  onEvent({ type }: MemberEvent | { readonly type: 'rejoined' }): void {
-    if (type === 'updated' || type === 'rejoined') return;
+  onEvent({ type }: MemberEvent): void {
+    if (type === 'updated') return;
     this.#route = [];
     this.#routeUntil = Number.NEGATIVE_INFINITY;
     for (const gossiper of this.#gossipers.values()) gossiper.fallBack('the members have changed');
@@ -151,10 +143,9 @@ export class Vectors implements Disposable {
       memberCount: () => memberlist()?.memberCount ?? 1,
       isCalm: () => this.#peers().length > 0 && memberlist()?.isCalm?.(this.#route) === true,
       send: (to, fields) => {
-        if (memberlist()?.closed.aborted) return;
         const message = { key, from: memberlist()?.self.name ?? '', ...fields };
-        for (const bytes of encodeVectorMessage(message, this.#maxBytes))
-          memberlist()?.sendBestEffort(to, bytes);
+        for (const bytes of encodeVectorMessage(message, this.#channel.maxBytes))
+          this.#channel.send(to, bytes);
       },
       flush: () => memberlist()?.wakeGossip({ toAll: true }),
       onIdle: () => this.#gossipers.delete(key),
