@@ -76,7 +76,12 @@ export function fuzzStore(_input: Uint8Array, random: Random): void {
   });
   const timer = { deadline: 0, [Symbol.dispose]: () => {} };
   const timers = { after: () => timer, every: () => timer };
-  const parts = { store, memberlist: () => undefined, observer: () => undefined };
+  const parts = {
+    store,
+    memberlist: () => undefined,
+    observer: () => undefined,
+    isJoining: () => false,
+  };
   const options = {
     ...memberlistKvDefaults,
     handOverUnknownCodecs: true,

@@ -5,4 +5,5 @@ export {
   encodeKeyValuePair,
   type KeyValuePair,
 } from './codecs/key-value-pair.ts';
+export type { TaskReport } from './tasks/report-messages.ts';
 export { decodeValuesFile, planValuesImport } from './values/import.ts';

@@ -102,6 +102,7 @@ export class KvMember {
       store: this.store,
       memberlist: () => this.#memberlist,
       observer: () => this.#observer,
+      isJoining: () => this.waitingFor !== undefined,
     });
     this.#timers.push(this.sync);
     this.#delegate = new KvDelegate({

@@ -18,6 +18,7 @@ import type { Codec } from '../codecs/codec.ts';
 import { counterCodec } from '../codecs/counter.ts';
 import type { HeartbeatWriter } from '../codecs/heartbeats.ts';
 import type { AnyMergeable, Mergeable } from '../codecs/mergeable.ts';
+import type { TaskChannel } from '../tasks/task-channel.ts';
 import type { Values, ValuesOptions } from '../values/values.ts';
 import type { Dependents } from './dependents.ts';
 import type { Journal } from './journal.ts';
@@ -153,6 +154,11 @@ export class MemberlistKv implements AsyncDisposable {
   /** For the other `@ml` packages: what leaves and stops with this store. */
   get dependents(): Pick<Dependents, 'add' | 'leave'> {
     return this.#member.dependents;
+  }
+
+  /** For the other `@ml` packages: the messages about the tasks of `runPerKey()`. */
+  get taskChannel(): TaskChannel {
+    return this.#member.sync.tasks;
   }
 
   /** Lets vectors carry this member's heartbeats under a key whose codec has `heartbeats`. `joinRing()` calls it. K-81 */

@@ -12,7 +12,7 @@ const GROUP_BYTES = 20;
 const HEADER_BYTES = 40;
 /** Of each kind of repeated field in one message: as many as a full state can have pairs. */
 const MAX_ITEMS = 100_000;
-const NO_BYTES: Uint8Array = new Uint8Array(0);
+export const NO_BYTES: Uint8Array = new Uint8Array(0);
 
 /** Heartbeats of the value under one key. */
 export interface Vector {
@@ -180,7 +180,8 @@ function readVector(reader: ProtobufReader): Vector {
   return { key, heartbeats };
 }
 
-function append<T>(items: T[], item: T): void {
+/** @throws {WireError} if there would be too many items */
+export function append<T>(items: T[], item: T): void {
   if (items.push(item) > MAX_ITEMS)
     throw new WireError('bad_count', `a sync message repeats a field over ${MAX_ITEMS} times`);
 }

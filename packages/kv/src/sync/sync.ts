@@ -1,7 +1,8 @@
 import type { MemberEvent } from '@ml/gossip';
+import type { TaskParts } from '../tasks/handover-exchange.ts';
+import { openTaskChannel, type TaskChannel } from '../tasks/task-channel.ts';
 import { SyncChannel, type SyncChannelOptions } from './channel.ts';
 import { DigestExchange } from './digest-exchange.ts';
-import type { SyncParts } from './parts.ts';
 import { Vectors, type VectorsOptions } from './vectors.ts';
 
 /** The protocols that a store speaks beside dskit's, with the members that announce them. K-80 */
@@ -9,11 +10,13 @@ export class Sync implements Disposable {
   readonly channel: SyncChannel;
   readonly vectors: Vectors;
   readonly digests: DigestExchange;
+  readonly tasks: TaskChannel & Disposable;
 
-  constructor(options: SyncChannelOptions & VectorsOptions, parts: SyncParts) {
+  constructor(options: SyncChannelOptions & VectorsOptions, parts: TaskParts) {
     this.channel = new SyncChannel(options, parts.memberlist);
     this.vectors = new Vectors(options, parts, this.channel);
     this.digests = new DigestExchange(parts, options.handOverUnknownCodecs);
+    this.tasks = openTaskChannel(options.runtime, parts, this.channel);
   }
 
   onEvent(event: MemberEvent): void {
@@ -22,5 +25,6 @@ export class Sync implements Disposable {
 
   [Symbol.dispose](): void {
     this.vectors[Symbol.dispose]();
+    this.tasks[Symbol.dispose]();
   }
 }

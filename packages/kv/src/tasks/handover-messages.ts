@@ -1,0 +1,155 @@
+/** The sync message of the ordered handover of tasks. K-85 */
+import { formatAddress, parseAddress } from '@ml/transport';
+import { ProtobufReader, type ProtobufWriter, utf8Length, WireError } from '@ml/wire';
+import { append, markedWriter, NO_BYTES } from '../sync/messages.ts';
+
+/** The number of the message's first field, which tells it from other sync messages. */
+export const HANDOVER_FIELD = 14;
+/** An upper bound of what an item takes beside its texts and bytes. */
+const ITEM_BYTES = 28;
+
+/** A member that the receiver's member list may lack. */
+export interface Peer {
+  readonly name: string;
+  /** `host:port` */
+  readonly addr: string;
+  readonly incarnation: number;
+}
+
+/** "Do you hold this key?" */
+export interface Question {
+  /** The answer repeats it. */
+  readonly ticket: number;
+  readonly key: string;
+  /** The key of a plain value; empty if the task has no checkpoint. */
+  readonly checkpointKey: string;
+  /** The timestamp of the asker's checkpoint plus 1, or 0 if it has none. */
+  readonly checkpointVersion: number;
+}
+
+export interface Answer {
+  readonly ticket: number;
+  readonly isHeld: boolean;
+  /** An encoded pair with the checkpoint; empty unless the asker's is older. */
+  readonly checkpoint: Uint8Array;
+}
+
+export interface HandoverMessage {
+  readonly from: Peer;
+  /** Whether the sender has joined so recently that others may not know it. */
+  readonly isNew: boolean;
+  /** The new members that have asked the sender. */
+  readonly newcomers: readonly Peer[];
+  readonly questions: readonly Question[];
+  readonly answers: readonly Answer[];
+}
+
+/** Parts of at most `maxBytes`. A longer part has a long checkpoint or key, or many newcomers. */
+export function encodeHandoverMessage(message: HandoverMessage, maxBytes: number): Uint8Array[] {
+  const header = encodeHeader(message);
+  const items = [...message.questions, ...message.answers];
+  const roomBytes = maxBytes - header.length;
+  const parts: ProtobufWriter[] = [];
+  // What fits in no packet shares one part, so that it needs only one stream.
+  let large: ProtobufWriter | undefined;
+  let packet: ProtobufWriter | undefined;
+  let usedBytes = 0;
+  const begin = (): ProtobufWriter => {
+    const writer = markedWriter().raw(header.subarray(1));
+    parts.push(writer);
+    return writer;
+  };
+  for (const item of items) {
+    const bytes = sizeOf(item);
+    if (bytes > roomBytes) {
+      large ??= begin();
+      writeItem(large, item);
+      continue;
+    }
+    if (packet === undefined || usedBytes + bytes > roomBytes) [packet, usedBytes] = [begin(), 0];
+    usedBytes += bytes;
+    writeItem(packet, item);
+  }
+  return parts.map((writer) => writer.finish());
+}
+
+/** @throws {WireError} */
+export function decodeHandoverMessage(bytes: Uint8Array): HandoverMessage {
+  const reader = new ProtobufReader(bytes.subarray(1));
+  const next = <T>(read: (from: ProtobufReader) => T): T => reader.message(() => read(reader));
+  const newcomers: Peer[] = [];
+  const questions: Question[] = [];
+  const answers: Answer[] = [];
+  let from: Peer | undefined;
+  let isNew = false;
+  while (reader.next()) {
+    if (reader.field === HANDOVER_FIELD) from = next(readPeer);
+    else if (reader.field === 1) isNew = reader.bool();
+    else if (reader.field === 2) append(newcomers, next(readPeer));
+    else if (reader.field === 3) append(questions, next(readQuestion));
+    else if (reader.field === 4) append(answers, next(readAnswer));
+    else reader.skip();
+  }
+  if (from === undefined) throw new WireError('truncated', 'a handover message has no sender');
+  return { from, isNew, newcomers, questions, answers };
+}
+
+function encodeHeader({ from, isNew, newcomers }: HandoverMessage): Uint8Array {
+  const writer = markedWriter();
+  const writePeer = (field: number, { name, addr, incarnation }: Peer): unknown =>
+    writer.message(field, () => writer.text(1, name).text(2, addr).int64(3, incarnation));
+  writePeer(HANDOVER_FIELD, from);
+  for (const peer of newcomers) writePeer(2, peer);
+  return writer.bool(1, isNew).finish();
+}
+
+function sizeOf(item: Question | Answer): number {
+  if (!('key' in item)) return ITEM_BYTES + item.checkpoint.length;
+  return ITEM_BYTES + utf8Length(item.key) + utf8Length(item.checkpointKey);
+}
+
+function writeItem(writer: ProtobufWriter, item: Question | Answer): void {
+  writer.message('key' in item ? 3 : 4, () => {
+    writer.int64(1, item.ticket);
+    if ('key' in item)
+      writer.text(2, item.key).text(3, item.checkpointKey).int64(4, item.checkpointVersion);
+    else writer.bool(2, item.isHeld).bytes(3, item.checkpoint);
+  });
+}
+
+function readPeer(reader: ProtobufReader): Peer {
+  let [name, addr, incarnation] = ['', '', 0];
+  while (reader.next()) {
+    if (reader.field === 1) name = reader.text();
+    else if (reader.field === 2) addr = reader.text();
+    else if (reader.field === 3) incarnation = reader.uint32();
+    else reader.skip();
+  }
+  const address = parseAddress(addr);
+  if (address === undefined || name === '')
+    throw new WireError('truncated', 'a member in a handover message lacks its name or address');
+  return { name, addr: formatAddress(address), incarnation };
+}
+
+function readQuestion(reader: ProtobufReader): Question {
+  let [ticket, key, checkpointKey, checkpointVersion] = [0, '', '', 0];
+  while (reader.next()) {
+    if (reader.field === 1) ticket = reader.int64();
+    else if (reader.field === 2) key = reader.text();
+    else if (reader.field === 3) checkpointKey = reader.text();
+    else if (reader.field === 4) checkpointVersion = reader.int64();
+    else reader.skip();
+  }
+  return { ticket, key, checkpointKey, checkpointVersion };
+}
+
+function readAnswer(reader: ProtobufReader): Answer {
+  let [ticket, isHeld, checkpoint] = [0, false, NO_BYTES];
+  while (reader.next()) {
+    if (reader.field === 1) ticket = reader.int64();
+    else if (reader.field === 2) isHeld = reader.bool();
+    else if (reader.field === 3) checkpoint = reader.bytes();
+    else reader.skip();
+  }
+  return { ticket, isHeld, checkpoint };
+}

@@ -1,0 +1,259 @@
+import type { Runtime, Timer } from '@ml/runtime';
+import type { Answer, Peer, Question } from './handover-messages.ts';
+
+/** Open questions are repeated, and silence is counted, in rounds of this length. */
+const ROUND_MS = 250;
+const MAX_SILENT_ROUNDS = 8;
+/** Members that get an unprompted answer when a key is released. Further ones have to ask again. */
+const MAX_ASKERS = 16;
+
+/** Why a task starts without a member's consent: the member has gone, is silent, or holds the key beyond the timeout. */
+export type PassOverReason = 'gone' | 'silent' | 'timeout';
+
+export interface HoldRequest {
+  /** Names the task in the whole cluster. */
+  readonly key: string;
+  /** See {@link Question.checkpointKey}. */
+  readonly checkpointKey: string;
+  readonly timeoutMs: number;
+  /** Whether the heartbeat of the member at this `host:port` has expired. */
+  readonly hasExpired: (addr: string) => boolean;
+  /** Called when a member first answers that it holds the key. */
+  readonly onHeldBy: (member: string) => void;
+  readonly onPassedOver: (member: string, reason: PassOverReason) => void;
+}
+
+/** This member's claim to run the task of a key. Disposal releases it. */
+export interface KeyHold extends Disposable {
+  /** The names of the members whose consent is missing. */
+  waitingFor(): readonly string[];
+  /** Call it before each run of the task. A later call replaces the callback, which may be called synchronously. */
+  acquire(onAcquired: () => void): void;
+}
+
+export interface HoldsContext {
+  readonly runtime: Pick<Runtime, 'timers' | 'random'>;
+  self(): Peer;
+  /** The members to ask. */
+  peers(): readonly Peer[];
+  /** Whether this member may not have met its cluster yet. */
+  isJoining(): boolean;
+  departureOf(peer: Peer): 'left' | 'dead' | undefined;
+  ask(to: Peer, ticket: number, request: HoldRequest): void;
+  answer(to: Peer, question: Question, isHeld: boolean): void;
+}
+
+interface Hold {
+  readonly request: HoldRequest;
+  /** Whether the task may run again without asking: it has consent, and nobody has asked for its key since. */
+  isUncontested: boolean;
+  wait: Wait | undefined;
+}
+
+interface Wait {
+  readonly hold: Hold;
+  ticket: number;
+  roundsLeft: number;
+  isJoining: boolean;
+  /** Addresses, not names, so that a restarted process answers for its predecessor. */
+  readonly asked: Set<string>;
+  /** Those of them that have not consented. */
+  readonly open: Map<string, OpenQuestion>;
+  onAcquired: () => void;
+}
+
+interface OpenQuestion {
+  readonly peer: Peer;
+  silentRounds: number;
+  isHolder: boolean;
+}
+
+interface HeldKey {
+  /** In order of arrival. There are several if the key moves within this process. */
+  readonly holds: Hold[];
+  readonly askers: Map<string, readonly [Peer, Question]>;
+}
+
+/**
+ * Orders the tasks of one key across members, after Ricart and Agrawala's mutual exclusion: a member holds the key, asks all
+ * others, and starts once none of them holds it. Unlike a lock, it passes over members that do not answer. K-85
+ */
+export class Holds implements Disposable {
+  readonly #context: HoldsContext;
+  readonly #keys = new Map<string, HeldKey>();
+  /** By ticket. */
+  readonly #waits = new Map<number, Wait>();
+  /** The addresses that have answered in this round. */
+  readonly #heard = new Set<string>();
+  #lastTicket: number | undefined;
+  #rounds: Timer | undefined;
+
+  constructor(context: HoldsContext) {
+    this.#context = context;
+  }
+
+  /** The key is held before anybody is asked. Otherwise two members could ask at once, and both get consent. */
+  hold(request: HoldRequest): KeyHold {
+    const hold: Hold = { request, isUncontested: false, wait: undefined };
+    const held: HeldKey = this.#keys.get(request.key) ?? { holds: [], askers: new Map() };
+    this.#keys.set(request.key, held);
+    held.holds.push(hold);
+    return {
+      waitingFor: () => (hold.wait === undefined ? [] : this.#blockersOf(hold.wait)),
+      acquire: (onAcquired) => this.#acquire(hold, onAcquired),
+      [Symbol.dispose]: () => this.#release(hold, held),
+    };
+  }
+
+  onQuestion(from: Peer, question: Question): void {
+    const held = this.#keys.get(question.key);
+    if (held === undefined) {
+      this.#context.answer(from, question, false);
+      return;
+    }
+    const { holds, askers } = held;
+    // Without an order among those that wait for one key, each would wait for the other until the timeout.
+    const consents =
+      holds.every(({ wait }) => wait !== undefined) && precedes(from, this.#context.self());
+    this.#context.answer(from, question, !consents);
+    if (!consents && askers.size < MAX_ASKERS) askers.set(from.addr, [from, question]);
+    for (const hold of holds) {
+      hold.isUncontested = false;
+      // The asker may have consented before it wanted the key, and may now run the task. So that consent is void.
+      if (consents && hold.wait !== undefined) this.#begin(hold.wait, [from]);
+    }
+  }
+
+  onAnswer(from: Peer, { ticket, isHeld }: Answer, newcomers: readonly Peer[]): void {
+    const { addr } = from;
+    const wait = this.#waits.get(ticket);
+    const open = wait?.open.get(addr);
+    if (wait === undefined || open === undefined) return;
+    this.#heard.add(addr);
+    if (!isHeld) wait.open.delete(addr);
+    else if (!open.isHolder) wait.hold.request.onHeldBy(from.name);
+    open.isHolder = isHeld;
+    // Two that join at once may not know each other, and would both get the consent of all whom they know.
+    this.#include(wait, newcomers);
+  }
+
+  [Symbol.dispose](): void {
+    for (const wait of this.#waits.values()) this.#end(wait);
+  }
+
+  #acquire(hold: Hold, onAcquired: () => void): void {
+    if (hold.wait !== undefined) hold.wait.onAcquired = onAcquired;
+    // Otherwise each restart of a failing task would ask all members.
+    else if (hold.isUncontested) onAcquired();
+    else {
+      hold.wait = {
+        hold,
+        ticket: 0,
+        // The round that is under way does not count.
+        roundsLeft: hold.request.timeoutMs / ROUND_MS + Number(this.#rounds !== undefined),
+        isJoining: this.#context.isJoining(),
+        asked: new Set(),
+        open: new Map(),
+        onAcquired,
+      };
+      this.#rounds ??= this.#context.runtime.timers.every(ROUND_MS, () => this.#nextRound());
+      this.#begin(hold.wait, []);
+    }
+  }
+
+  #release(hold: Hold, { holds, askers }: HeldKey): void {
+    if (!holds.includes(hold)) return;
+    holds.splice(holds.indexOf(hold), 1);
+    if (hold.wait !== undefined) this.#end(hold.wait);
+    if (holds.length > 0) return;
+    this.#keys.delete(hold.request.key);
+    for (const [asker, question] of askers.values()) this.#context.answer(asker, question, false);
+  }
+
+  /** Asks everybody under a new ticket, so that answers in flight no longer count. */
+  #begin(wait: Wait, more: readonly Peer[]): void {
+    const context = this.#context;
+    const unanswered = Array.from(wait.open.values(), ({ peer }) => peer);
+    this.#waits.delete(wait.ticket);
+    // A random start, or a late answer to the previous process at this address could match.
+    this.#lastTicket = (this.#lastTicket ?? context.runtime.random.int(2 ** 31)) + 1;
+    wait.ticket = this.#lastTicket;
+    this.#waits.set(wait.ticket, wait);
+    wait.open.clear();
+    wait.asked.clear();
+    wait.asked.add(context.self().addr);
+    this.#include(wait, [...more, ...context.peers(), ...unanswered]);
+  }
+
+  /** Asks those of the peers that have not been asked, and ends the wait if no answer is missing. */
+  #include(wait: Wait, peers: readonly Peer[]): void {
+    for (const peer of peers) {
+      const { addr } = peer;
+      if (wait.asked.has(addr)) continue;
+      wait.asked.add(addr);
+      wait.open.set(addr, { peer, silentRounds: 0, isHolder: false });
+      this.#context.ask(peer, wait.ticket, wait.hold.request);
+    }
+    if (wait.open.size === 0 && !wait.isJoining && this.#isFirstHere(wait)) this.#grant(wait);
+  }
+
+  /** Counts rounds instead of reading the clock, or a pause of this process would make all others look silent. */
+  #nextRound(): void {
+    const [peers, isJoining] = [this.#context.peers(), this.#context.isJoining()];
+    for (const wait of this.#waits.values()) {
+      wait.isJoining = isJoining;
+      wait.roundsLeft -= 1;
+      if (wait.roundsLeft > 0) {
+        for (const open of wait.open.values()) this.#askAgain(wait, open);
+        this.#include(wait, peers);
+        continue;
+      }
+      for (const name of this.#blockersOf(wait)) wait.hold.request.onPassedOver(name, 'timeout');
+      this.#grant(wait);
+    }
+    this.#heard.clear();
+  }
+
+  #askAgain(wait: Wait, open: OpenQuestion): void {
+    const { addr } = open.peer;
+    const { request } = wait.hold;
+    const departure = this.#context.departureOf(open.peer);
+    open.silentRounds = this.#heard.has(addr) ? 0 : open.silentRounds + 1;
+    // A holder gets a whole round even after it has left: the news of that can overtake its answer with the checkpoint.
+    const hasLeftIdle = departure === 'left' && !open.isHolder;
+    const isGone = open.silentRounds > 1 && (departure !== undefined || request.hasExpired(addr));
+    if (hasLeftIdle || isGone || open.silentRounds > MAX_SILENT_ROUNDS) {
+      wait.open.delete(addr);
+      if (!hasLeftIdle) request.onPassedOver(open.peer.name, isGone ? 'gone' : 'silent');
+    } else this.#context.ask(open.peer, wait.ticket, request);
+  }
+
+  #isFirstHere({ hold }: Wait): boolean {
+    return this.#keys.get(hold.request.key)?.holds[0] === hold;
+  }
+
+  #blockersOf(wait: Wait): readonly string[] {
+    const names = Array.from(wait.open.values(), ({ peer }) => peer.name);
+    return this.#isFirstHere(wait) ? names : [this.#context.self().name, ...names];
+  }
+
+  #grant(wait: Wait): void {
+    this.#end(wait);
+    wait.hold.isUncontested = true;
+    wait.onAcquired();
+  }
+
+  #end(wait: Wait): void {
+    wait.hold.wait = undefined;
+    this.#waits.delete(wait.ticket);
+    if (this.#waits.size > 0) return;
+    this.#rounds?.[Symbol.dispose]();
+    this.#rounds = undefined;
+    this.#heard.clear();
+  }
+}
+
+/** Two processes can have one name, but not one address. */
+function precedes(one: Peer, other: Peer): boolean {
+  return one.name === other.name ? one.addr < other.addr : one.name < other.name;
+}

@@ -1,0 +1,118 @@
+import type { Member } from '@ml/gossip';
+import { BoundedMap, type Runtime } from '@ml/runtime';
+import type { SyncParts } from '../sync/parts.ts';
+import { understandsSync } from '../sync/protocol.ts';
+import {
+  decodeReportMessage,
+  encodeReportMessage,
+  type ReportMessage,
+  type TaskReport,
+} from './report-messages.ts';
+import type { TaskSender } from './sender.ts';
+
+const TASKS_PER_PAGE = 500;
+/** A worker with more pages counts as one that does not answer. */
+const MAX_PAGES = 400;
+const REPEAT_MS = 500;
+const REQUESTS_PER_PAGE = 4;
+/** Listings that are kept at one time for their further pages. */
+const MAX_SNAPSHOTS = 8;
+
+interface Source {
+  readonly ring: string;
+  readonly report: () => TaskReport;
+}
+
+/** Tells other members what tasks this one has, and asks them for theirs. Nothing is sent unless somebody asks. K-86 */
+export class TaskReports implements Disposable {
+  readonly #runtime: Runtime;
+  readonly #memberlist: SyncParts['memberlist'];
+  readonly #sender: TaskSender;
+  readonly #sources = new Set<Source>();
+  /** The pages of each listing, by ticket. They show one instant, so no task is missed or listed twice. */
+  readonly #snapshots = new BoundedMap<number, readonly TaskReport[]>(MAX_SNAPSHOTS);
+  /** By ticket and page. */
+  readonly #requests = new Map<string, (answer: ReportMessage | undefined) => void>();
+
+  constructor(runtime: Runtime, memberlist: SyncParts['memberlist'], sender: TaskSender) {
+    this.#runtime = runtime;
+    this.#memberlist = memberlist;
+    this.#sender = sender;
+  }
+
+  publish(ring: string, report: () => TaskReport): Disposable {
+    const source = { ring, report };
+    this.#sources.add(source);
+    return { [Symbol.dispose]: () => void this.#sources.delete(source) };
+  }
+
+  async list(member: Member, ring: string): Promise<readonly TaskReport[] | undefined> {
+    const self = this.#memberlist()?.self;
+    if (member.name === self?.name) return this.#own(ring);
+    if (self === undefined || !understandsSync(self) || !understandsSync(member)) return undefined;
+    const ticket = this.#runtime.random.int(2 ** 32);
+    const calls = new Map<string, TaskReport>();
+    for (let page = 0; ; page += 1) {
+      const answer = await this.#request(member, { ticket, page, ring, from: self.name });
+      if (answer === undefined || answer.pageCount > MAX_PAGES) return undefined;
+      for (const report of answer.reports) {
+        const id = JSON.stringify([report.instance, report.call]);
+        calls.set(id, { ...report, tasks: (calls.get(id)?.tasks ?? []).concat(report.tasks) });
+      }
+      if (page + 1 >= answer.pageCount) return [...calls.values()];
+    }
+  }
+
+  /** @throws {WireError} */
+  receive(bytes: Uint8Array): void {
+    const message = decodeReportMessage(bytes);
+    if (message.pageCount === 0) this.#answer(message);
+    else this.#requests.get(`${message.ticket}/${message.page}`)?.(message);
+  }
+
+  [Symbol.dispose](): void {
+    for (const end of this.#requests.values()) end(undefined);
+  }
+
+  #own(ring: string): readonly TaskReport[] {
+    return [...this.#sources].filter((one) => one.ring === ring).map(({ report }) => report());
+  }
+
+  #request(to: Member, request: Partial<ReportMessage>): Promise<ReportMessage | undefined> {
+    const id = `${request.ticket}/${request.page}`;
+    let sent = 0;
+    return new Promise((resolve) => {
+      const end = (answer: ReportMessage | undefined): void => {
+        timer[Symbol.dispose]();
+        this.#requests.delete(id);
+        resolve(answer);
+      };
+      const send = (): void => {
+        sent += 1;
+        if (sent > REQUESTS_PER_PAGE || this.#memberlist()?.closed.aborted) end(undefined);
+        else void this.#sender.send(to, encodeReportMessage(request));
+      };
+      const timer = this.#runtime.timers.every(REPEAT_MS, send);
+      this.#requests.set(id, end);
+      send();
+    });
+  }
+
+  #answer({ ticket, page, from, ring }: ReportMessage): void {
+    const to = this.#memberlist()?.member(from);
+    if (to === undefined || (page > 0 && !this.#snapshots.has(ticket))) return;
+    const pages = this.#snapshots.get(ticket) ?? this.#own(ring).flatMap(pagesOf);
+    if (pages.length > 1) this.#snapshots.set(ticket, pages);
+    const [pageCount, reports] = [Math.max(1, pages.length), pages.slice(page, page + 1)];
+    void this.#sender.send(to, encodeReportMessage({ ticket, page, pageCount, reports }));
+  }
+}
+
+/** A call without tasks has a page too: it shows that the member is a worker. */
+function pagesOf(report: TaskReport): readonly TaskReport[] {
+  const length = Math.max(1, Math.ceil(report.tasks.length / TASKS_PER_PAGE));
+  return Array.from({ length }, (_, at) => ({
+    ...report,
+    tasks: report.tasks.slice(at * TASKS_PER_PAGE, (at + 1) * TASKS_PER_PAGE),
+  }));
+}

@@ -1,0 +1,49 @@
+import type { Member } from '@ml/gossip';
+import type { Runtime } from '@ml/runtime';
+import type { SyncChannel } from '../sync/channel.ts';
+import { understandsSync } from '../sync/protocol.ts';
+import { HandoverExchange, type TaskParts } from './handover-exchange.ts';
+import { HANDOVER_FIELD } from './handover-messages.ts';
+import type { HoldRequest, KeyHold } from './holds.ts';
+import { REPORT_FIELD, type TaskReport } from './report-messages.ts';
+import { TaskReports } from './reports.ts';
+import { TaskSender } from './sender.ts';
+
+/**
+ * The messages about the tasks of `runPerKey()`. They belong to the store, because every member must answer them from its
+ * start, even one without a ring: a silent member delays each handover.
+ */
+export interface TaskChannel {
+  /** Whether the store has started, and has sync messages. {@link hold} needs that. */
+  readonly isAvailable: boolean;
+  hold(request: HoldRequest): KeyHold;
+  /** Until disposal, gives this report to members that {@link list} the tasks of the ring under the key `ring`. */
+  publish(ring: string, report: () => TaskReport): Disposable;
+  /** Asks a member for its tasks in a ring. `undefined` if it lacks these messages, or is silent for 2 seconds. Never rejects. */
+  list(member: Member, ring: string): Promise<readonly TaskReport[] | undefined>;
+}
+
+export function openTaskChannel(
+  runtime: Runtime,
+  parts: TaskParts,
+  channel: SyncChannel,
+): TaskChannel & Disposable {
+  const sender = new TaskSender(channel, parts.memberlist, runtime.log);
+  const handover = new HandoverExchange(runtime, parts, sender);
+  const reports = new TaskReports(runtime, parts.memberlist, sender);
+  channel.handle(HANDOVER_FIELD, (bytes) => handover.receive(bytes));
+  channel.handle(REPORT_FIELD, (bytes) => reports.receive(bytes));
+  return {
+    get isAvailable(): boolean {
+      const self = parts.memberlist()?.self;
+      return self !== undefined && understandsSync(self);
+    },
+    hold: (request) => handover.holds.hold(request),
+    publish: (ring, report) => reports.publish(ring, report),
+    list: (member, ring) => reports.list(member, ring),
+    [Symbol.dispose]: () => {
+      handover.holds[Symbol.dispose]();
+      reports[Symbol.dispose]();
+    },
+  };
+}
