@@ -49,6 +49,9 @@ export {
   type RingOptions,
 } from './reader/ring.ts';
 export type {
+  HandoverOptions,
+  HandoverTaskStatus,
+  HandoverTasksOptions,
   KeyTask,
   KeyTasks,
   KeyTasksOptions,

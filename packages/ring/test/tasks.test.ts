@@ -213,7 +213,7 @@ test('the metrics sum the calls on a ring, and the handle has the last error', a
   expect([counts(), metrics.sum('ml_ring_task_failures_total')]).toEqual([[3, 0, 1], 1]);
   expect(flaky.list()).toEqual([{ key: 'x', state: 'running', failures: 1, lastError }]);
   await at.settle(ring.close());
-  expect(metrics.series('ml_ring_tasks').map(({ value }) => value)).toEqual([0, 0, 0, 0, 0]);
+  expect(metrics.series('ml_ring_tasks').map(({ value }) => value)).toEqual([0, 0, 0, 0, 0, 0]);
   expect(signals[1].reason).toBeInstanceOf(AbortedError);
   expect(signals[1].reason).toMatchObject({ name: 'AbortedError', code: 'ML_ABORTED' });
 });

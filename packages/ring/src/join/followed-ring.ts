@@ -25,8 +25,14 @@ import { placeOf, type RingKey } from '../owners/owner.ts';
 import { type OwnerChange, ownerChanges } from '../owners/owner-changes.ts';
 import type { WatchedRing } from '../reader/ring.ts';
 import { taskMetrics } from '../tasks/metrics.ts';
-import { KeyTaskRunner } from '../tasks/runner.ts';
-import type { KeyTasks, KeyTasksOptions, ValueTask } from '../tasks/types.ts';
+import { type AnyRunner, KeyTaskRunner } from '../tasks/runner.ts';
+import type {
+  HandoverTaskStatus,
+  HandoverTasksOptions,
+  KeyTasks,
+  KeyTasksOptions,
+  ValueTask,
+} from '../tasks/types.ts';
 import type { ForeignRingError } from './foreign.ts';
 import type { JoinedRing, RingReadyOptions, RingStore } from './join-types.ts';
 import type { WarmUp } from './warm-up.ts';
@@ -50,7 +56,7 @@ export class FollowedRing implements JoinedRing {
   readonly #kv: RingStore;
   readonly #ids: IdDetector;
   readonly #metrics: Registerer;
-  readonly #tasks = new Set<Pick<KeyTaskRunner<unknown>, 'reconcile' | 'close' | 'abandon'>>();
+  readonly #tasks = new Set<AnyRunner>();
   readonly #left = new AbortController();
   readonly #closed = new AbortController();
   #preparing: Promise<void> | undefined;
@@ -112,7 +118,12 @@ export class FollowedRing implements JoinedRing {
     keys: Iterable<string> | Values<T>,
     task: ValueTask<T>,
     options?: KeyTasksOptions,
-  ): KeyTasks {
+  ): KeyTasks;
+  runPerKey<T>(
+    keys: Iterable<string> | Values<T>,
+    task: ValueTask<T>,
+    options?: Partial<HandoverTasksOptions>,
+  ): KeyTasks<HandoverTaskStatus> {
     const { lifecycler } = this;
     const { name } = this.ring;
     if (lifecycler === undefined) {
@@ -124,6 +135,10 @@ export class FollowedRing implements JoinedRing {
     const tasks: KeyTaskRunner<T> = new KeyTaskRunner({
       name,
       runtime: this.#kv.runtime,
+      ring: this.ring,
+      instanceId: lifecycler.entry.id,
+      channel: this.#kv.taskChannel,
+      siblings: this.#tasks,
       keys,
       task,
       options,

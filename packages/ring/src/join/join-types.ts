@@ -19,7 +19,14 @@ import type { InstanceDesc } from '../model/instance.ts';
 import type { RingKey } from '../owners/owner.ts';
 import type { OwnerChange } from '../owners/owner-changes.ts';
 import type { Ring, RingConfig } from '../reader/ring.ts';
-import type { KeyTask, KeyTasks, KeyTasksOptions, ValueTask } from '../tasks/types.ts';
+import type {
+  HandoverTaskStatus,
+  HandoverTasksOptions,
+  KeyTask,
+  KeyTasks,
+  KeyTasksOptions,
+  ValueTask,
+} from '../tasks/types.ts';
 import type { WarmUpContext } from './warm-up.ts';
 
 /** Whether a program is an instance of the ring, or only reads it. */
@@ -55,6 +62,8 @@ export interface RingStore {
   readonly metrics?: Registerer | PromRegistry | undefined;
   /** Lets the ring leave and stop with the store. Default: the program closes the ring. */
   readonly dependents?: Pick<MemberlistKv['dependents'], 'add'>;
+  /** Default: `runPerKey()` refuses `handover`, and the console cannot list its tasks. */
+  readonly taskChannel?: MemberlistKv['taskChannel'];
   /** See `MemberlistKv.addCodec`. Without it, the store's codecs must include `ringCodec`. */
   addCodec?(codec: Codec<RingDesc>): Promise<void>;
   client(codec: Codec<RingDesc>): KvClient<RingDesc>;
@@ -151,6 +160,21 @@ export interface JoinedRing extends AsyncDisposable {
    * It starts from the owners at this call. A slow reader gets several changes as one. Ends when the ring is closed.
    */
   ownerChanges(options?: { readonly signal?: AbortSignal | undefined }): AsyncIterable<OwnerChange>;
+  /** With an ordered handover, for the keys of `kv.values({ prefix })`. */
+  runPerKey<T>(
+    values: Values<T>,
+    task: ValueTask<T>,
+    options: HandoverTasksOptions,
+  ): KeyTasks<HandoverTaskStatus>;
+  /**
+   * With an ordered handover: a key's task starts only after its last task has ended, on whichever member that ran.
+   * @throws {RingOptionsError} if the store has no sync messages, or an open call on this ring has the same `handover.name`
+   */
+  runPerKey(
+    keys: Iterable<string>,
+    task: KeyTask,
+    options: HandoverTasksOptions,
+  ): KeyTasks<HandoverTaskStatus>;
   /**
    * As with a list of keys, for those of `kv.values({ prefix })`. A task gets its key without the prefix, and its value. It
    * restarts when that changes. A value that the schema refuses counts as deleted. No task starts while the values wait for the join.
@@ -158,7 +182,7 @@ export interface JoinedRing extends AsyncDisposable {
   runPerKey<T>(values: Values<T>, task: ValueTask<T>, options?: KeyTasksOptions): KeyTasks;
   /**
    * Runs `task` for each of the keys that this instance owns, and aborts its signal when the instance loses the key. Give all
-   * instances the same keys. It is not a lock: two processes can run a key's task during a handover or a partition. Within
+   * instances the same keys. It is not a lock: two processes can run a key's task while it moves, or in a partition. Within
    * one call, a key's next task starts only after its last one has ended. No task starts before the warm-up is over.
    * @throws {RingOptionsError} for an observer or a wrong argument @throws {LifecyclerClosedError} after `leave()`
    */

@@ -49,6 +49,11 @@ export function* balance(
   return owners;
 }
 
+/** The most keys that {@link balance} can give any of the instances. */
+export function loadBound(keyCount: number, instances: readonly InstanceDesc[]): number {
+  return binsOf(instances, keyCount).reduce((most, { capacity }) => Math.max(most, capacity), 0);
+}
+
 function binsOf(instances: readonly InstanceDesc[], keyCount: number): readonly Bin[] {
   const total = instances.reduce((sum, { tokens }) => sum + tokens.size, 0);
   return instances.map((instance) => {

@@ -1,7 +1,8 @@
 import { AbortedError, callHandler, type Runtime, type Timer } from '@ml/runtime';
+import type { Handover } from './handover.ts';
 import type { TaskMetrics } from './metrics.ts';
 import { retry } from './retry.ts';
-import type { KeyTasksOptions, TaskAbortReason, TaskStatus } from './types.ts';
+import type { HandoverTaskStatus, KeyTasksOptions, TaskAbortReason } from './types.ts';
 
 /** The program's task, bound to a value if it has one. A key whose value changes gets another function. */
 export type Work = (key: string, signal: AbortSignal) => unknown;
@@ -16,7 +17,7 @@ export interface TaskPoolSetup {
 interface Task {
   readonly work: Work;
   readonly stop: AbortController;
-  state: TaskStatus['state'];
+  state: HandoverTaskStatus['state'];
   failures: number;
   lastError: unknown;
 }
@@ -26,6 +27,7 @@ const WARNING_INTERVAL_MS = 5000;
 /** The tasks of one `runPerKey()`: at most one for each key, and at most `maxTasks` in all. */
 export class TaskPool {
   readonly #setup: TaskPoolSetup;
+  readonly #handover: Handover | undefined;
   readonly #onStopped: (key: string) => void;
   readonly #maxTasks: number;
   /** Shared by all tasks, since a stack trace costs more than the abort. */
@@ -44,8 +46,13 @@ export class TaskPool {
   #warnings: Timer | undefined;
 
   /** @param onStopped told when an aborted task has ended. It must lead to a call of {@link run} or {@link stop} for the key. */
-  constructor(setup: TaskPoolSetup, onStopped: (key: string) => void) {
+  constructor(
+    setup: TaskPoolSetup,
+    handover: Handover | undefined,
+    onStopped: (key: string) => void,
+  ) {
     this.#setup = setup;
+    this.#handover = handover;
     this.#onStopped = onStopped;
     this.#maxTasks = setup.options?.maxTasks ?? Number.POSITIVE_INFINITY;
   }
@@ -68,10 +75,10 @@ export class TaskPool {
     }
   }
 
-  list(): readonly TaskStatus[] {
+  list(): readonly HandoverTaskStatus[] {
     return Array.from(this.keys(), (key) => {
       const { state = 'unserved', failures = 0, lastError } = this.#tasks.get(key) ?? {};
-      return { key, state, failures, lastError };
+      return { key, state, failures, lastError, ...this.#handover?.statusOf(key) };
     });
   }
 
@@ -94,8 +101,11 @@ export class TaskPool {
     if (task === undefined) return false;
     const isFirst = task.state !== 'stopping';
     if (isFirst) this.#abort(key, task, type);
-    if (!this.#stopping.has(key) && this.#tasks.delete(key))
-      this.#setup.metrics.states.stopping.inc(-1);
+    if (this.#stopping.has(key) || !this.#tasks.delete(key)) return isFirst;
+    this.#setup.metrics.states.stopping.inc(-1);
+    // A key that only has a new value has never left this instance.
+    const stays = type === 'changed' && task.stop.signal.reason === this.#reasons.changed;
+    if (!stays) this.#handover?.release(key);
     return isFirst;
   }
 
@@ -105,16 +115,20 @@ export class TaskPool {
     this.#warnings?.[Symbol.dispose]();
   }
 
-  /** Warns once each time that the instance gets more keys than `maxTasks`. */
-  warnOfUnserved(): void {
+  /**
+   * Warns once each time that the instance gets more keys than `maxTasks`.
+   * @param bound gives the `maxTasks` that suffices for all instances, if there is one
+   */
+  warnOfUnserved(bound: () => number | undefined): void {
     const { runtime, name } = this.#setup;
     if (this.#unserved.size === 0) this.#wasOverLimit = false;
     // Tasks that are stopping may be about to free their slots.
     if (this.#wasOverLimit || this.#unserved.size <= this.#stopping.size) return;
     this.#wasOverLimit = true;
+    const enough = bound();
     runtime.log.warn(
       { ring: name, unserved: this.#unserved.size, max_tasks: this.#maxTasks },
-      'keys of runPerKey() are unserved: add instances, or raise maxTasks',
+      `keys of runPerKey() are unserved: add instances, or raise maxTasks${enough ? ` to ${enough}` : ''}`,
     );
   }
 
@@ -128,8 +142,13 @@ export class TaskPool {
       this.#setState(task, 'running');
       return work(key, signal);
     };
+    const attemptInTurn = async (signal: AbortSignal): Promise<void> => {
+      this.#setState(task, 'waiting');
+      await this.#handover?.acquire(key, signal);
+      if (!signal.aborted) await attempt(signal);
+    };
     const report = (error: unknown): void => this.#fail(key, task, error);
-    await retry(attempt, { runtime, signal: stop.signal, report });
+    await retry(this.#handover ? attemptInTurn : attempt, { runtime, signal: stop.signal, report });
     this.#setState(task, 'returned');
     if (!this.#stopping.delete(key)) return;
     if (this.#stopping.size === 0) {

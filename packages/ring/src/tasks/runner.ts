@@ -1,15 +1,27 @@
 import type { Values } from '@ml/kv';
-import { checkOptions, kindOf, type OptionNames, optionRules, sleep } from '@ml/runtime';
+import { checkOptions, isRecord, kindOf, type OptionNames, optionRules, sleep } from '@ml/runtime';
 import { RingOptionsError } from '../lookup/errors.ts';
 import type { OwnerTable } from '../lookup/owner-table.ts';
 import type { InstanceDesc } from '../model/instance.ts';
 import { hashKey } from '../model/key.ts';
 import { POSITIVE_INTEGER, REFUSAL } from '../option-rules.ts';
-import { balance } from './balance.ts';
+import { balance, loadBound } from './balance.ts';
+import { Handover, type HandoverSetup } from './handover.ts';
 import { TaskPool, type TaskPoolSetup, type Work } from './pool.ts';
-import type { KeyTask, KeyTasks, KeyTasksOptions, TaskStatus, ValueTask } from './types.ts';
+import { reportOf } from './report.ts';
+import type {
+  HandoverTaskStatus,
+  HandoverTasksOptions,
+  KeyTask,
+  KeyTasks,
+  ValueTask,
+} from './types.ts';
 
-export interface KeyTasksSetup<T> extends TaskPoolSetup {
+export interface KeyTasksSetup<T> extends TaskPoolSetup, HandoverSetup {
+  readonly instanceId: string;
+  readonly options: Partial<HandoverTasksOptions> | undefined;
+  /** This instance's other calls on the ring. */
+  readonly siblings: Iterable<AnyRunner>;
   readonly keys: Iterable<string> | Values<T>;
   readonly task: ValueTask<T>;
   /** Yields each table of owners, from when this instance may start tasks until the signal aborts. */
@@ -19,10 +31,15 @@ export interface KeyTasksSetup<T> extends TaskPoolSetup {
   readonly onClosed: () => void;
 }
 
-const OPTIONS: OptionNames<KeyTasksOptions> = {
+/** A runner, whatever its values are. */
+export type AnyRunner = Pick<KeyTaskRunner<unknown>, keyof KeyTaskRunner<unknown>>;
+
+const OPTIONS: OptionNames<HandoverTasksOptions> = {
   balance: optionRules.boolean,
   maxTasks: POSITIVE_INTEGER,
   onError: optionRules.function,
+  shareErrorMessages: optionRules.boolean,
+  handover: [isRecord, 'an object; {} has the defaults'],
 };
 
 /** Work in one turn of the event loop, in lookups: a few milliseconds, even in a table that is new. */
@@ -32,7 +49,10 @@ const TASK_COST = 20;
 const VALUES_PER_TURN = 250;
 
 /** Follows the keys and their owners, and tells a pool which tasks this instance must run. */
-export class KeyTaskRunner<T> implements KeyTasks {
+export class KeyTaskRunner<T> implements KeyTasks<HandoverTaskStatus> {
+  /** Names this call in the console. */
+  readonly label: string;
+  readonly #published: Disposable | undefined;
   readonly #setup: KeyTasksSetup<T>;
   readonly #pool: TaskPool;
   readonly #closed = new AbortController();
@@ -60,14 +80,32 @@ export class KeyTaskRunner<T> implements KeyTasks {
     checkOptions('runPerKey', options ?? {}, OPTIONS, { refuse: REFUSAL.refuse });
     this.#setup = setup;
     this.#isBalanced = options?.balance === true;
-    this.#pool = new TaskPool(setup, (key) => this.#markDirty(key));
+    const handover = options?.handover && new Handover(setup, options.handover);
+    this.label = labelOf(setup);
+    this.#pool = new TaskPool(setup, handover, (key) => this.#markDirty(key));
     if (isValues(keys)) void this.#closeAfter(this.#followValues(keys));
     else {
       // The overloads of runPerKey() pair a list of keys with a task that takes no value.
       this.#plainWork = (key, signal) => (task as KeyTask)(key, { signal });
       this.#keys = withWork(keys, this.#plainWork);
     }
+    this.#published = setup.channel?.publish(setup.ring.key, () => ({
+      instance: setup.instanceId,
+      call: this.label,
+      keyCount: this.#keys.size,
+      tasks: this.list().map((status) => reportOf(status, options?.shareErrorMessages === true)),
+    }));
     void this.#closeAfter(this.#followOwners());
+  }
+
+  get isClosed(): boolean {
+    return this.#closing !== undefined;
+  }
+
+  /** `undefined` without `handover`. */
+  get handoverName(): string | undefined {
+    const handover = this.#setup.options?.handover;
+    return handover && (handover.name ?? '');
   }
 
   get keys(): readonly string[] {
@@ -76,7 +114,7 @@ export class KeyTaskRunner<T> implements KeyTasks {
 
   get owned(): readonly string[] {
     return this.list()
-      .filter(({ state }) => state !== 'stopping' && state !== 'unserved')
+      .filter(({ state }) => state !== 'waiting' && state !== 'stopping' && state !== 'unserved')
       .map(({ key }) => key);
   }
 
@@ -85,7 +123,7 @@ export class KeyTaskRunner<T> implements KeyTasks {
     return this.#isBalanced ? this.#balanced?.get(key) : this.#table?.ownerOf(hashKey(key));
   }
 
-  list(): readonly TaskStatus[] {
+  list(): readonly HandoverTaskStatus[] {
     return this.#pool.list();
   }
 
@@ -104,7 +142,10 @@ export class KeyTaskRunner<T> implements KeyTasks {
       this.#onIdle = resolve;
       this.#closed.abort();
       this.reconcile();
-    }).then(this.#setup.onClosed);
+    }).then(() => {
+      this.#published?.[Symbol.dispose]();
+      this.#setup.onClosed();
+    });
     return this.#closing;
   }
 
@@ -202,7 +243,9 @@ export class KeyTaskRunner<T> implements KeyTasks {
       for (const key of dirty) yield this.#update(key);
       for (const key of this.#pool.startable()) yield this.#update(key);
     }
-    this.#pool.warnOfUnserved();
+    this.#pool.warnOfUnserved(() =>
+      this.#isBalanced ? loadBound(this.#keys.size, this.#table?.candidates() ?? []) : undefined,
+    );
   }
 
   *#fullPass(): Generator<number> {
@@ -223,6 +266,21 @@ export class KeyTaskRunner<T> implements KeyTasks {
     const loss = work === undefined ? 'removed' : 'moved';
     return this.#pool.stop(key, this.#closing === undefined ? loss : 'shutdown') ? TASK_COST : 1;
   }
+}
+
+/** The name of the handover. Calls without one are `''`, `#2` and so on. @throws {RingOptionsError} */
+function labelOf<T>({ options, siblings }: KeyTasksSetup<T>): string {
+  const open = [...siblings].filter(({ isClosed }) => !isClosed);
+  const name = options?.handover?.name ?? '';
+  if (options?.handover !== undefined && open.some(({ handoverName }) => handoverName === name)) {
+    throw new RingOptionsError(
+      `runPerKey: another call on this ring has the handover name ${JSON.stringify(name)}; give each call its own handover.name`,
+    );
+  }
+  const taken = new Set(open.map(({ label }) => label));
+  let label = name;
+  for (let count = 2; taken.has(label); count += 1) label = `${name}#${count}`;
+  return label;
 }
 
 function isValues<T>(keys: Iterable<string> | Values<T>): keys is Values<T> {

@@ -38,6 +38,33 @@ export interface KeyTasksOptions {
   readonly maxTasks?: number | undefined;
   /** Gets what a task throws, apart from the abort of its signal. Default: it is logged. */
   readonly onError?: ((error: unknown, key: string) => void) | undefined;
+  /**
+   * Lets the console, and any other member that asks, see the message of a task's last error. Default false: they see only
+   * its name and code, because a message can hold a password.
+   */
+  readonly shareErrorMessages?: boolean | undefined;
+}
+
+/** The option `handover` of `runPerKey()`. */
+export interface HandoverOptions {
+  /**
+   * When a task starts, this member has the last task's final write to the plain value `checkpointPrefix + key`.
+   * Default: none, which suits a checkpoint in a database.
+   */
+  readonly checkpointPrefix?: string | undefined;
+  /** After this time a task starts even if another member still holds its key. Default 30,000. */
+  readonly timeoutMs?: number | undefined;
+  /** Tells apart several calls with `handover` on one ring. All instances must give a call the same name. Default `''`. */
+  readonly name?: string | undefined;
+}
+
+/** Options of `runPerKey()` with an ordered handover. */
+export interface HandoverTasksOptions extends KeyTasksOptions {
+  /**
+   * Starts a key's task only after its last task has ended on all other members. It is not a lock: a member that is silent
+   * for 2 seconds is passed over. `{}` turns it on with the defaults.
+   */
+  readonly handover: HandoverOptions | undefined;
 }
 
 /** What this instance does for one key. */
@@ -54,8 +81,18 @@ export interface TaskStatus {
   readonly lastError: unknown;
 }
 
+/** What this instance does for one key, with `handover`. */
+export interface HandoverTaskStatus extends Omit<TaskStatus, 'state'> {
+  /** `waiting`: the task has not started, because another member may still run it. */
+  readonly state: TaskStatus['state'] | 'waiting';
+  /** The names of the members that hold the key, or have not answered. Empty while it waits only for its own join. */
+  readonly waitingFor?: readonly string[];
+  /** The members without whose consent the task has started: they had gone, were silent, or held the key for too long. */
+  readonly passedOver?: readonly string[];
+}
+
 /** The tasks of `runPerKey()`. */
-export interface KeyTasks extends AsyncDisposable {
+export interface KeyTasks<Status = TaskStatus> extends AsyncDisposable {
   /** All keys, with those of other instances. Keys from the store are missing until its values are known. */
   readonly keys: readonly string[];
   /** The keys whose task has started and has not been told to stop. */
@@ -66,7 +103,7 @@ export interface KeyTasks extends AsyncDisposable {
    */
   owner(key: string): InstanceDesc | undefined;
   /** This instance's tasks, and its unserved keys. */
-  list(): readonly TaskStatus[];
+  list(): readonly Status[];
   /**
    * Replaces the keys. The tasks of those that stay keep running, unless `balance` moves them. After `close()` it starts nothing.
    * @throws {RingOptionsError} when a key is not a string, or the keys come from the store; nothing changes then

@@ -11,10 +11,10 @@ export const owners = ({ ring }) => KEYS.map((key) => ring.owner(key).id);
 export const ownerIds = (one) => [...new Set(owners(one))].sort((a, b) => a.localeCompare(b));
 
 /** Stores with a ring on a simulated network. The instance `i3` runs on 10.0.0.3. */
-export function cluster(seed = 1) {
+export function cluster(seed = 1, { mode = 'tcp', ...link } = {}) {
   const log = recordingLogger();
   const runtime = new VirtualRuntime({ seed, log });
-  const network = new SimNetwork({ runtime, mode: 'tcp', link: { latencyMs: [0.5, 2] } });
+  const network = new SimNetwork({ runtime, mode, link: { latencyMs: [0.5, 2], ...link } });
   /** The answer for every name: addresses, or an error. */
   const dns = { answer: [] };
   /** Hosts that receive no packet, although streams work. */
@@ -73,5 +73,5 @@ export function cluster(seed = 1) {
   const during = async (ms, check) => {
     for (const end = runtime.now + ms; runtime.now < end; await runtime.runFor(100)) await check();
   };
-  return { runtime, network, dns, deaf, warnings, openStore, open, start, grow, during };
+  return { runtime, log, network, dns, deaf, warnings, openStore, open, start, grow, during };
 }

@@ -1,0 +1,124 @@
+import type { MemberlistKv } from '@ml/kv';
+import {
+  checkOptions,
+  Deferred,
+  LimitedLog,
+  type OptionNames,
+  type OptionRule,
+  onAbort,
+  optionRules,
+  type Runtime,
+} from '@ml/runtime';
+import { RingOptionsError } from '../lookup/errors.ts';
+import { Reporting } from '../lookup/operation.ts';
+import { REFUSAL } from '../option-rules.ts';
+import type { Ring } from '../reader/ring.ts';
+import type { TaskMetrics } from './metrics.ts';
+import { shortKey } from './report.ts';
+import type { HandoverOptions, HandoverTaskStatus } from './types.ts';
+
+type TaskChannel = MemberlistKv['taskChannel'];
+
+const DEFAULT_TIMEOUT_MS = 30_000;
+const LOG_INTERVAL_MS = 5000;
+const SHORT_STRING: OptionRule = [
+  (value) => typeof value === 'string' && value.length <= 200 && !/[\p{Cc}\p{Cs}]/u.test(value),
+  'a string of at most 200 characters, without control characters',
+];
+const OPTIONS: OptionNames<HandoverOptions> = {
+  checkpointPrefix: SHORT_STRING,
+  timeoutMs: optionRules.integer(1, 2 ** 31 - 1),
+  name: SHORT_STRING,
+};
+
+const PASSED_OVER = {
+  gone: 'a task starts without the consent of a member that has gone',
+  silent: 'a task starts without the consent of a member that does not answer, and may run twice',
+  timeout:
+    'a task starts after handover.timeoutMs, and may run twice: make tasks honour their signal, or raise the timeout',
+};
+
+export interface HandoverSetup {
+  readonly ring: Ring;
+  readonly runtime: Runtime;
+  readonly metrics: TaskMetrics;
+  readonly channel: TaskChannel | undefined;
+}
+
+interface HeldKey {
+  readonly hold: ReturnType<TaskChannel['hold']>;
+  readonly passedOver: Set<string>;
+}
+
+/** The option `handover` of one `runPerKey()`: the keys that the call holds. The store has the protocol. */
+export class Handover {
+  readonly #setup: HandoverSetup;
+  readonly #options: HandoverOptions;
+  readonly #channel: TaskChannel;
+  readonly #log: LimitedLog;
+  readonly #keys = new Map<string, HeldKey>();
+
+  /** @throws {RingOptionsError} */
+  constructor(setup: HandoverSetup, options: HandoverOptions) {
+    checkOptions('runPerKey: handover', options, OPTIONS, { refuse: REFUSAL.refuse });
+    if (setup.channel?.isAvailable !== true) {
+      throw new RingOptionsError(
+        'runPerKey: handover needs a gossip store with sync messages; ' +
+          'start the store without syncMessages: false, gossip.newsAtOnce: false and gossip.delegateVersions',
+      );
+    }
+    this.#setup = setup;
+    this.#options = options;
+    this.#channel = setup.channel;
+    this.#log = new LimitedLog(setup.runtime, { intervalMs: LOG_INTERVAL_MS });
+  }
+
+  /** Holds the key until {@link release}. Resolves when its task may run, or the signal aborts. */
+  async acquire(key: string, signal: AbortSignal): Promise<void> {
+    const { hold } = this.#keys.get(key) ?? this.#hold(key);
+    const acquired = new Deferred<void>();
+    using _abort = onAbort(signal, () => acquired.resolve());
+    hold.acquire(() => acquired.resolve());
+    await acquired.promise;
+  }
+
+  release(key: string): void {
+    this.#keys.get(key)?.hold[Symbol.dispose]();
+    this.#keys.delete(key);
+  }
+
+  statusOf(key: string): Pick<HandoverTaskStatus, 'waitingFor' | 'passedOver'> {
+    const { hold, passedOver = [] } = this.#keys.get(key) ?? {};
+    return { waitingFor: hold?.waitingFor() ?? [], passedOver: [...passedOver] };
+  }
+
+  #hold(key: string): HeldKey {
+    const { ring, metrics } = this.#setup;
+    const { name = '', timeoutMs = DEFAULT_TIMEOUT_MS, checkpointPrefix } = this.#options;
+    const passedOver = new Set<string>();
+    const hold = this.#channel.hold({
+      key: `${ring.key}\n${name}\n${shortKey(key)}`,
+      checkpointKey: checkpointPrefix === undefined ? '' : checkpointPrefix + shortKey(key),
+      timeoutMs,
+      hasExpired: (addr) => hasExpired(ring, addr),
+      onHeldBy: (member) => {
+        const text = 'a task waits until another member has released its key';
+        this.#log.info({ ring: ring.name, key, member }, text, member);
+      },
+      onPassedOver: (member, reason) => {
+        passedOver.add(member);
+        metrics.passedOver.labels({ reason }).inc();
+        const level = reason === 'gone' ? 'info' : 'warn';
+        this.#log[level]({ ring: ring.name, key, member }, PASSED_OVER[reason], member);
+      },
+    });
+    const held = { hold, passedOver };
+    this.#keys.set(key, held);
+    return held;
+  }
+}
+
+function hasExpired(ring: Ring, addr: string): boolean {
+  const isThere = (instance: { readonly addr: string }): boolean => instance.addr === addr;
+  return ring.instances.some(isThere) && !ring.getAllHealthy(Reporting).instances.some(isThere);
+}

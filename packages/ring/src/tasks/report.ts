@@ -1,0 +1,45 @@
+/** What a worker tells other members about its tasks. */
+import type { TaskReport } from '@ml/kv/wire';
+import { errorMessage, kindOf } from '@ml/runtime';
+import { hashKey } from '../model/key.ts';
+import type { HandoverTaskStatus } from './types.ts';
+
+const MAX_KEY_LENGTH = 256;
+const MAX_ERROR_LENGTH = 300;
+const MAX_MEMBERS = 3;
+/** A name or code of any other form may be a message. */
+const IDENTIFIER = /^[\w.-]{1,64}$/;
+
+/** A key in a message. One that is long, or has no UTF-8 form, ends with its hash. Members of all releases must agree on it. */
+export function shortKey(key: string): string {
+  if (key.length <= MAX_KEY_LENGTH && key.isWellFormed()) return key;
+  const hash = hashKey(JSON.stringify(key)).toString(16);
+  return `${key.slice(0, MAX_KEY_LENGTH).toWellFormed()}…${hash}`;
+}
+
+export function reportOf(
+  { key, state, failures, lastError, waitingFor = [] }: HandoverTaskStatus,
+  withMessage: boolean,
+): TaskReport['tasks'][number] {
+  return {
+    key: shortKey(key),
+    state,
+    failures,
+    lastError: failures === 0 ? '' : describeError(lastError, withMessage),
+    waitingFor: waitingFor.slice(0, MAX_MEMBERS),
+  };
+}
+
+/** `Error ECONNREFUSED`. The message is optional because it can hold a password. */
+function describeError(error: unknown, withMessage: boolean): string {
+  try {
+    const { name, code } = Object(error);
+    const words = [name, code].filter(
+      (word) => (typeof word === 'string' || Number.isInteger(word)) && IDENTIFIER.test(word),
+    );
+    const kind = words.join(' ') || kindOf(error);
+    return withMessage ? `${kind}: ${errorMessage(error)}`.slice(0, MAX_ERROR_LENGTH) : kind;
+  } catch (_fromAGetter) {
+    return kindOf(error);
+  }
+}
