@@ -1,6 +1,6 @@
 import type { MemberEvent } from '@ml/gossip';
 import type { TaskParts } from '../tasks/handover-exchange.ts';
-import { openTaskChannel, type TaskChannel } from '../tasks/task-channel.ts';
+import { type OpenTaskChannel, openTaskChannel } from '../tasks/task-channel.ts';
 import { SyncChannel, type SyncChannelOptions } from './channel.ts';
 import { DigestExchange } from './digest-exchange.ts';
 import { Vectors, type VectorsOptions } from './vectors.ts';
@@ -10,7 +10,7 @@ export class Sync implements Disposable {
   readonly channel: SyncChannel;
   readonly vectors: Vectors;
   readonly digests: DigestExchange;
-  readonly tasks: TaskChannel & Disposable;
+  readonly tasks: OpenTaskChannel;
 
   constructor(options: SyncChannelOptions & VectorsOptions, parts: TaskParts) {
     this.channel = new SyncChannel(options, parts.memberlist);
@@ -20,6 +20,7 @@ export class Sync implements Disposable {
   }
 
   onEvent(event: MemberEvent): void {
+    if (event.type === 'left') this.tasks.onLeft(event.member);
     this.vectors.onEvent(event);
   }
 

@@ -14,11 +14,9 @@ import {
   type Question,
 } from './handover-messages.ts';
 import { type HoldRequest, Holds, type HoldsContext } from './holds.ts';
+import { RECENT_MS, RecentPeers } from './recent-peers.ts';
 import type { TaskSender } from './sender.ts';
 
-/** For so long after its join, a member may be missing from the lists of others. */
-const NEWCOMER_MS = 10_000;
-const MAX_NEWCOMERS = 1000;
 const LOG_INTERVAL_MS = 60_000;
 
 export interface TaskParts extends SyncParts {
@@ -38,9 +36,11 @@ export class HandoverExchange implements HoldsContext {
   readonly #parts: TaskParts;
   readonly #sender: TaskSender;
   readonly #log: LimitedLog;
-  /** By address, as is the next. */
+  /** By address. */
   readonly #batches = new Map<string, Batch>();
-  readonly #newcomers = new Map<string, { readonly peer: Peer; readonly until: number }>();
+  /** The new members that have asked this one. */
+  readonly #newcomers: RecentPeers;
+  readonly #leavers: RecentPeers;
   #isNewUntil = Number.POSITIVE_INFINITY;
 
   constructor(runtime: Runtime, parts: TaskParts, sender: TaskSender) {
@@ -48,24 +48,34 @@ export class HandoverExchange implements HoldsContext {
     this.isJoining = parts.isJoining;
     this.#parts = parts;
     this.#sender = sender;
+    this.#newcomers = new RecentPeers(runtime.clock);
+    this.#leavers = new RecentPeers(runtime.clock);
     this.#log = new LimitedLog(runtime, { intervalMs: LOG_INTERVAL_MS });
   }
 
   /** @throws {WireError} */
   receive(bytes: Uint8Array): void {
-    const { from, isNew, newcomers, questions, answers } = decodeHandoverMessage(bytes);
-    const isUnknown = this.#parts.memberlist()?.member(from.name) === undefined;
-    if (questions.length > 0 && (isNew || isUnknown) && this.#recent().length < MAX_NEWCOMERS)
-      this.#newcomers.set(from.addr, { peer: from, until: this.runtime.clock.now() + NEWCOMER_MS });
+    const { from, isNew, newcomers, leavers, questions, answers } = decodeHandoverMessage(bytes);
+    const memberlist = this.#parts.memberlist();
+    if (memberlist === undefined) return;
+    if (questions.length > 0 && (isNew || memberlist.member(from.name) === undefined))
+      this.#newcomers.add(from);
+    for (const peer of leavers) if (!this.isGone(peer)) this.#noteLeave(peer);
     for (const question of questions) this.holds.onQuestion(from, question);
-    const present = newcomers.slice(0, MAX_NEWCOMERS).filter((peer) => !this.departureOf(peer));
+    const peers = answers.length > 0 ? [...this.peers(), ...this.#present(newcomers)] : [];
     const ip = parseAddress(from.addr)?.host ?? '';
     for (const answer of answers) {
       const { checkpoint } = answer;
       if (checkpoint.length > 0 && !mergeCheckpoint(this.#parts.store, checkpoint, ip))
         this.#log.warn({ member: from.name }, "the store has refused a task's checkpoint");
-      this.holds.onAnswer(from, answer, present);
+      this.holds.onAnswer(from, answer, peers);
     }
+  }
+
+  onLeft(member: Member): void {
+    this.#noteLeave(peerOf(member));
+    // Even an empty batch names the leavers.
+    for (const newcomer of this.#present(this.#newcomers.all())) this.#batchFor(newcomer);
   }
 
   self(): Peer {
@@ -73,20 +83,20 @@ export class HandoverExchange implements HoldsContext {
   }
 
   peers(): readonly Peer[] {
-    return [...this.#memberlist.members().filter(understandsSync).map(peerOf), ...this.#recent()];
+    const members = this.#memberlist.members().filter(understandsSync).map(peerOf);
+    const stayers = members.filter((peer) => !covers(this.#leavers.get(peer.addr), peer));
+    return [...stayers, ...this.#present(this.#newcomers.all())];
   }
 
-  departureOf({ name, addr, incarnation }: Peer): 'left' | 'dead' | undefined {
-    const known = this.#parts.memberlist()?.member(name);
-    if (known?.state !== 'left' && known?.state !== 'dead') return undefined;
-    // The list may still show the previous process of that name.
-    const isSame = known.incarnation >= incarnation && formatAddress(known.address) === addr;
-    return isSame ? known.state : undefined;
+  isGone(peer: Peer): boolean {
+    const known = this.#memberlist.member(peer.name);
+    const hasEnded = known?.state === 'left' || known?.state === 'dead';
+    return covers(hasEnded ? peerOf(known) : this.#leavers.get(peer.addr), peer);
   }
 
   ask(to: Peer, ticket: number, { key, checkpointKey }: HoldRequest): void {
     // Counted from the first question, as a member may have been alone for long.
-    this.#isNewUntil = Math.min(this.#isNewUntil, this.runtime.clock.now() + NEWCOMER_MS);
+    this.#isNewUntil = Math.min(this.#isNewUntil, this.runtime.clock.now() + RECENT_MS);
     const version = checkpointVersion(this.#parts.store, checkpointKey);
     this.#batchFor(to).questions.push({ ticket, key, checkpointKey, checkpointVersion: version });
   }
@@ -105,12 +115,13 @@ export class HandoverExchange implements HoldsContext {
     return memberlist;
   }
 
-  /** The new members that have asked this one. */
-  #recent(): readonly Peer[] {
-    const now = this.runtime.clock.now();
-    for (const [addr, { peer, until }] of this.#newcomers)
-      if (now >= until || this.departureOf(peer)) this.#newcomers.delete(addr);
-    return Array.from(this.#newcomers.values(), ({ peer }) => peer);
+  #present(peers: readonly Peer[]): readonly Peer[] {
+    return peers.filter((peer) => !this.isGone(peer));
+  }
+
+  #noteLeave(peer: Peer): void {
+    this.#leavers.add(peer);
+    this.holds.onLeft(peer);
   }
 
   #batchFor({ addr }: Peer): Batch {
@@ -124,20 +135,25 @@ export class HandoverExchange implements HoldsContext {
   #flush(): void {
     const batches = [...this.#batches];
     this.#batches.clear();
-    const self = this.#parts.memberlist()?.self;
-    if (self === undefined) return;
-    const [from, recent] = [peerOf(self), this.#recent()];
+    const { self } = this.#memberlist;
+    const [from, recent] = [peerOf(self), this.#present(this.#newcomers.all())];
     const isNew = this.runtime.clock.now() < this.#isNewUntil;
     for (const [addr, batch] of batches) {
       const address = parseAddress(addr);
       if (address === undefined) continue;
       const newcomers = batch.answers.length > 0 ? recent.filter((one) => one.addr !== addr) : [];
-      const message = { from, isNew, newcomers, ...batch };
+      const leavers = this.#newcomers.get(addr) ? this.#leavers.all() : [];
+      const message = { from, isNew, newcomers, leavers, ...batch };
       // The recipient may be in no member list yet. It has this member's protocol.
       for (const part of encodeHandoverMessage(message, this.#sender.maxPacketBytes))
         void this.#sender.send({ ...self, address }, part);
     }
   }
+}
+
+/** Whether a departure is that of the peer, and not of an earlier process with its name or address. */
+function covers(departed: Peer | undefined, { name, addr, incarnation }: Peer): boolean {
+  return departed?.name === name && departed.addr === addr && departed.incarnation >= incarnation;
 }
 
 function peerOf({ name, address, incarnation }: Member): Peer {

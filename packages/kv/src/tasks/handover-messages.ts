@@ -40,6 +40,8 @@ export interface HandoverMessage {
   readonly isNew: boolean;
   /** The new members that have asked the sender. */
   readonly newcomers: readonly Peer[];
+  /** For a new member: those that have just left. They may not have known it, and so not have told it. */
+  readonly leavers: readonly Peer[];
   readonly questions: readonly Question[];
   readonly answers: readonly Answer[];
 }
@@ -48,6 +50,7 @@ export interface HandoverMessage {
 export function encodeHandoverMessage(message: HandoverMessage, maxBytes: number): Uint8Array[] {
   const header = encodeHeader(message);
   const items = [...message.questions, ...message.answers];
+  if (items.length === 0) return [header];
   const roomBytes = maxBytes - header.length;
   const parts: ProtobufWriter[] = [];
   // What fits in no packet shares one part, so that it needs only one stream.
@@ -78,6 +81,7 @@ export function decodeHandoverMessage(bytes: Uint8Array): HandoverMessage {
   const reader = new ProtobufReader(bytes.subarray(1));
   const next = <T>(read: (from: ProtobufReader) => T): T => reader.message(() => read(reader));
   const newcomers: Peer[] = [];
+  const leavers: Peer[] = [];
   const questions: Question[] = [];
   const answers: Answer[] = [];
   let from: Peer | undefined;
@@ -88,18 +92,20 @@ export function decodeHandoverMessage(bytes: Uint8Array): HandoverMessage {
     else if (reader.field === 2) append(newcomers, next(readPeer));
     else if (reader.field === 3) append(questions, next(readQuestion));
     else if (reader.field === 4) append(answers, next(readAnswer));
+    else if (reader.field === 5) append(leavers, next(readPeer));
     else reader.skip();
   }
   if (from === undefined) throw new WireError('truncated', 'a handover message has no sender');
-  return { from, isNew, newcomers, questions, answers };
+  return { from, isNew, newcomers, leavers, questions, answers };
 }
 
-function encodeHeader({ from, isNew, newcomers }: HandoverMessage): Uint8Array {
+function encodeHeader({ from, isNew, newcomers, leavers }: HandoverMessage): Uint8Array {
   const writer = markedWriter();
   const writePeer = (field: number, { name, addr, incarnation }: Peer): unknown =>
     writer.message(field, () => writer.text(1, name).text(2, addr).int64(3, incarnation));
   writePeer(HANDOVER_FIELD, from);
   for (const peer of newcomers) writePeer(2, peer);
+  for (const peer of leavers) writePeer(5, peer);
   return writer.bool(1, isNew).finish();
 }
 

@@ -38,7 +38,8 @@ export interface HoldsContext {
   peers(): readonly Peer[];
   /** Whether this member may not have met its cluster yet. */
   isJoining(): boolean;
-  departureOf(peer: Peer): 'left' | 'dead' | undefined;
+  /** Whether it has left, or is taken for dead. */
+  isGone(peer: Peer): boolean;
   ask(to: Peer, ticket: number, request: HoldRequest): void;
   answer(to: Peer, question: Question, isHeld: boolean): void;
 }
@@ -124,7 +125,8 @@ export class Holds implements Disposable {
     }
   }
 
-  onAnswer(from: Peer, { ticket, isHeld }: Answer, newcomers: readonly Peer[]): void {
+  /** @param peers the members to ask, with the newcomers that the answer names */
+  onAnswer(from: Peer, { ticket, isHeld }: Answer, peers: readonly Peer[]): void {
     const { addr } = from;
     const wait = this.#waits.get(ticket);
     const open = wait?.open.get(addr);
@@ -134,7 +136,18 @@ export class Holds implements Disposable {
     else if (!open.isHolder) wait.hold.request.onHeldBy(from.name);
     open.isHolder = isHeld;
     // Two that join at once may not know each other, and would both get the consent of all whom they know.
-    this.#include(wait, newcomers);
+    this.#include(wait, peers);
+  }
+
+  onLeft({ name, addr }: Peer): void {
+    for (const wait of [...this.#waits.values()]) {
+      const open = wait.open.get(addr);
+      // A holder gets another round: the news of its leave can overtake its answer with the checkpoint.
+      if (open?.peer.name !== name || open.isHolder) continue;
+      wait.open.delete(addr);
+      // It may have written a checkpoint after the others had answered. It has gossiped that to them before leaving.
+      this.#begin(wait, []);
+    }
   }
 
   [Symbol.dispose](): void {
@@ -173,28 +186,30 @@ export class Holds implements Disposable {
   /** Asks everybody under a new ticket, so that answers in flight no longer count. */
   #begin(wait: Wait, more: readonly Peer[]): void {
     const context = this.#context;
-    const unanswered = Array.from(wait.open.values(), ({ peer }) => peer);
     this.#waits.delete(wait.ticket);
     // A random start, or a late answer to the previous process at this address could match.
     this.#lastTicket = (this.#lastTicket ?? context.runtime.random.int(2 ** 31)) + 1;
     wait.ticket = this.#lastTicket;
     this.#waits.set(wait.ticket, wait);
-    wait.open.clear();
     wait.asked.clear();
     wait.asked.add(context.self().addr);
-    this.#include(wait, [...more, ...context.peers(), ...unanswered]);
+    for (const { peer } of wait.open.values()) this.#ask(wait, peer);
+    this.#include(wait, [...more, ...context.peers()]);
   }
 
   /** Asks those of the peers that have not been asked, and ends the wait if no answer is missing. */
   #include(wait: Wait, peers: readonly Peer[]): void {
     for (const peer of peers) {
-      const { addr } = peer;
-      if (wait.asked.has(addr)) continue;
-      wait.asked.add(addr);
-      wait.open.set(addr, { peer, silentRounds: 0, isHolder: false });
-      this.#context.ask(peer, wait.ticket, wait.hold.request);
+      if (wait.asked.has(peer.addr)) continue;
+      wait.open.set(peer.addr, { peer, silentRounds: 0, isHolder: false });
+      this.#ask(wait, peer);
     }
     if (wait.open.size === 0 && !wait.isJoining && this.#isFirstHere(wait)) this.#grant(wait);
+  }
+
+  #ask(wait: Wait, peer: Peer): void {
+    wait.asked.add(peer.addr);
+    this.#context.ask(peer, wait.ticket, wait.hold.request);
   }
 
   /** Counts rounds instead of reading the clock, or a pause of this process would make all others look silent. */
@@ -215,17 +230,16 @@ export class Holds implements Disposable {
   }
 
   #askAgain(wait: Wait, open: OpenQuestion): void {
-    const { addr } = open.peer;
+    const { peer } = open;
     const { request } = wait.hold;
-    const departure = this.#context.departureOf(open.peer);
-    open.silentRounds = this.#heard.has(addr) ? 0 : open.silentRounds + 1;
-    // A holder gets a whole round even after it has left: the news of that can overtake its answer with the checkpoint.
-    const hasLeftIdle = departure === 'left' && !open.isHolder;
-    const isGone = open.silentRounds > 1 && (departure !== undefined || request.hasExpired(addr));
-    if (hasLeftIdle || isGone || open.silentRounds > MAX_SILENT_ROUNDS) {
-      wait.open.delete(addr);
-      if (!hasLeftIdle) request.onPassedOver(open.peer.name, isGone ? 'gone' : 'silent');
-    } else this.#context.ask(open.peer, wait.ticket, request);
+    open.silentRounds = this.#heard.has(peer.addr) ? 0 : open.silentRounds + 1;
+    // The first round may have begun before the question.
+    const isGone =
+      open.silentRounds > 1 && (this.#context.isGone(peer) || request.hasExpired(peer.addr));
+    if (isGone || open.silentRounds > MAX_SILENT_ROUNDS) {
+      wait.open.delete(peer.addr);
+      request.onPassedOver(peer.name, isGone ? 'gone' : 'silent');
+    } else this.#ask(wait, peer);
   }
 
   #isFirstHere({ hold }: Wait): boolean {

@@ -23,11 +23,15 @@ export interface TaskChannel {
   list(member: Member, ring: string): Promise<readonly TaskReport[] | undefined>;
 }
 
+export interface OpenTaskChannel extends TaskChannel, Disposable {
+  onLeft(member: Member): void;
+}
+
 export function openTaskChannel(
   runtime: Runtime,
   parts: TaskParts,
   channel: SyncChannel,
-): TaskChannel & Disposable {
+): OpenTaskChannel {
   const sender = new TaskSender(channel, parts.memberlist, runtime.log);
   const handover = new HandoverExchange(runtime, parts, sender);
   const reports = new TaskReports(runtime, parts.memberlist, sender);
@@ -38,6 +42,7 @@ export function openTaskChannel(
       const self = parts.memberlist()?.self;
       return self !== undefined && understandsSync(self);
     },
+    onLeft: (member) => handover.onLeft(member),
     hold: (request) => handover.holds.hold(request),
     publish: (ring, report) => reports.publish(ring, report),
     list: (member, ring) => reports.list(member, ring),
