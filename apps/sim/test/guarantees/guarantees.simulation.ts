@@ -1,6 +1,6 @@
 import { errorMessage } from '@ml/runtime';
 import { expect, test } from 'vitest';
-import { FIRST_MIXED_SEED, FIRST_TASK_SEED, guaranteeSearch } from './search.ts';
+import { FIRST_DEPLOY_SEED, FIRST_MIXED_SEED, FIRST_TASK_SEED, guaranteeSearch } from './search.ts';
 
 /** Seeds that have found a fault, each with the situation that it needs. */
 const REGRESSIONS = [
@@ -32,6 +32,7 @@ const SEEDS = [
   ...Array.from({ length: 16 }, (_, at) => at + 1),
   ...Array.from({ length: 8 }, (_, at) => FIRST_MIXED_SEED + at),
   ...Array.from({ length: 8 }, (_, at) => FIRST_TASK_SEED + at),
+  ...Array.from({ length: 8 }, (_, at) => FIRST_DEPLOY_SEED + at),
   ...REGRESSIONS,
 ];
 

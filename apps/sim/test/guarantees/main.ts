@@ -6,11 +6,11 @@ import { resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { errorMessage } from '@ml/runtime';
 import { stepLines } from '../../src/swarm/program/steps.ts';
-import { FIRST_TASK_SEED, guaranteeSearch, setupOf } from './search.ts';
+import { FIRST_DEPLOY_SEED, guaranteeSearch, setupOf } from './search.ts';
 
 const { values } = parseArgs({
   options: {
-    'first-seed': { type: 'string', default: String(FIRST_TASK_SEED) },
+    'first-seed': { type: 'string', default: String(FIRST_DEPLOY_SEED) },
     seeds: { type: 'string', default: '100' },
     only: { type: 'string' },
     checkout: { type: 'string' },

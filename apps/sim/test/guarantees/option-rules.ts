@@ -15,7 +15,9 @@ export const OPTION_RULES: readonly Rule[] = [
       const { instances } = ring.joined.ring.getAllHealthy(Write);
       const total = instances.reduce((sum, { tokens }) => sum + tokens.size, 0);
       const share = (keys.size * ring.joined.lifecycler.entry.tokens.size) / total;
-      if (counts.size + unserved.size > Math.max(Math.ceil(share), 1.1 * share))
+      // With `handover`, tasks drain. worker.mjs keeps those that have not been aborted.
+      const { size } = call.options.handover ? ring.joined.running : counts;
+      if (size + unserved.size > Math.max(Math.ceil(share), 1.1 * share))
         yield wrong(`${id} had too many keys`, HANDOVER_MS);
     }
   }),

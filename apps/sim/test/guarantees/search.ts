@@ -15,7 +15,7 @@ import { seededRandom } from '@ml/runtime';
 import { builtRelease, PRE_VECTOR_RELEASE } from '../../../../interop/harness/releases.ts';
 import { Explorer } from '../../src/swarm/program/explore.ts';
 import { RING_RULES } from '../../src/swarm/program/guarantees/ring-rules.ts';
-import { TASK_RULES } from '../../src/swarm/program/guarantees/task-rules.ts';
+import { ORDER_RULE, TASK_RULES } from '../../src/swarm/program/guarantees/task-rules.ts';
 import { GuaranteeWatch } from '../../src/swarm/program/guarantees/watch.ts';
 import { overlappingSteps } from '../../src/swarm/program/schedule.ts';
 import { prepareSimulation } from '../../src/world/program/simulate.ts';
@@ -23,13 +23,15 @@ import { MEMBER_RULES } from './member-rules.ts';
 import { OPTION_RULES } from './option-rules.ts';
 
 const THIS_CHECKOUT = fileURLToPath(new URL('../../../..', import.meta.url));
-const RULES = [...RING_RULES, ...MEMBER_RULES, ...TASK_RULES, ...OPTION_RULES];
+const RULES = [...RING_RULES, ...MEMBER_RULES, ...TASK_RULES, ORDER_RULE, ...OPTION_RULES];
 /** Long enough for the guarantees to be due again after the last fault. */
 const SETTLE_MS = 40_000;
 /** Lower seeds have only instances of this checkout, so that those which have found a fault keep their meaning. */
 export const FIRST_MIXED_SEED = 100_000;
 /** From here on, seeds also draw the options of `runPerKey()`. */
 export const FIRST_TASK_SEED = 200_000;
+/** From here on, seeds also draw `handover`. */
+export const FIRST_DEPLOY_SEED = 300_000;
 /** The roles that a cluster draws from, see worker.mjs. `r` is an instance of the old release. */
 const MIXES = ['i', 'i', 'i', 'iio', 'iis', 'iiosn', 'iiir', 'iiiosnr'];
 const MAIN = `const { ROLE } = process.env;
@@ -61,6 +63,10 @@ export function setupOf(seed: number, hasOptions = true) {
       // All instances must agree on it, and the old release lacks it.
       BALANCE: ROLES.includes('r') ? '' : pick(['', 'even', 'weighted']),
       MAX_TASKS: pick(['', '', '6', '14']),
+      // How long a task drains. An instance of the old release does not wait for it.
+      ...(seed >= FIRST_DEPLOY_SEED && {
+        HANDOVER: pick(['', '0', '200', ROLES.includes('r') ? '200' : '2500']),
+      }),
     };
   // By then, heartbeats travel in vectors.
   return {

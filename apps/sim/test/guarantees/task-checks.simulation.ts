@@ -9,6 +9,7 @@ import { OPTION_RULES } from './option-rules.ts';
 const ONE_TASK = 'without a fault, each key has one task';
 const FAILOVER = 'the keys of a crashed or cut-off instance get tasks in time';
 const OWN_KEYS = 'an instance runs the tasks of the keys that it owns, and no others';
+const IN_ORDER = 'without a fault, a task starts only after the last task of its key has ended';
 const IGNORES_ABORT = 'ring.runPerKey(keys, () => new Promise(() => {}));';
 
 const worker = (body) =>
@@ -20,6 +21,7 @@ const worker = (body) =>
     const ring = await joinRing({ kv, name: 'workers' });
     const keys = Array.from({ length: 24 }, (_, at) => at + '-shard');
     const poll = (key, { signal }) => sleep(1e9, undefined, { signal });
+    const drain = (ms) => (key, context) => poll(key, context).catch(() => sleep(ms));
     const isFirst = kv.identity.id.endsWith('0');
     let stop = () => kv.shutdown({ timeoutMs: 3000 });
     process.once('SIGTERM', () => stop().then(() => process.exit()));
@@ -45,9 +47,8 @@ test.each([
      ring.runPerKey(kv.values(), poll, { balance: true });`,
   ],
   [
-    'replaces its call, and exits without leaving',
-    `stop = async () => {};
-     const renew = () => sleep(7000, ring.runPerKey(keys, poll)).then((tasks) => tasks.close()).then(renew);
+    'replaces its call',
+    `const renew = () => sleep(7000, ring.runPerKey(keys, poll)).then((tasks) => tasks.close()).then(renew);
      renew();`,
   ],
 ])('a worker that %s passes', async (_, body) => {
@@ -79,6 +80,30 @@ test.each([
   const { code, failed } = await run(body);
   expect([code, failed]).toEqual([1, expect.arrayContaining(checks)]);
 });
+
+test('a task may drain only with handover, which the failure names', async () => {
+  const body = (options) =>
+    `stop = () => kv.shutdown(); ring.runPerKey(keys, drain(3000), ${options});`;
+  const plain = await run(body('{}'));
+  expect([plain.code, plain.out]).toEqual([1, expect.stringContaining('the option handover')]);
+  const { code, out, warnings } = await run(body('{ handover: {} }'));
+  expect([code, warnings, out]).toEqual([0, [], expect.stringContaining(`ok    ${IN_ORDER}`)]);
+});
+
+test('a handover that does not wait fails, although it overlaps for less than a sample', async () => {
+  const { failed } = await run(`
+    kv.taskChannel.hold = () => ({ acquire: (go) => go(), waitingFor: () => [], [Symbol.dispose]() {} });
+    ring.runPerKey(keys, drain(50), { handover: {} });`);
+  expect(failed).toEqual([IN_ORDER]);
+});
+
+test.each(['stop = async () => {}', "process.removeAllListeners('SIGTERM')"])(
+  'a worker that exits without leaving is reported: %s',
+  async (stop) => {
+    const { warnings } = await run(`${stop}; ring.runPerKey(keys, poll);`);
+    expect(warnings).toContainEqual(expect.stringContaining('await kv.shutdown() on SIGTERM'));
+  },
+);
 
 test('--no-task-checks turns the checks off, and says so', async () => {
   const { code, out } = await run(IGNORES_ABORT, '--no-task-checks');

@@ -7,7 +7,7 @@ import { joinRing, ringCodec } from '@ml/ring';
 
 const { KIND, STOP, SECRET, JOIN, HOSTNAME, PERSISTENT, ROLE, WRITE_MS = 3000 } = process.env;
 // An instance of the old release (r) has no options for its tasks.
-const { KEYS, BALANCE, MAX_TASKS, INDEX } = ROLE === 'r' ? {} : process.env;
+const { KEYS, BALANCE, MAX_TASKS, HANDOVER, INDEX } = ROLE === 'r' ? {} : process.env;
 const TARGETS = Array.from({ length: 24 }, (_, at) => `${at}-target`);
 const options = {
   join: JOIN,
@@ -59,9 +59,11 @@ function runTasks(ring, values) {
     ring.running.set(key, value);
     await new Promise((resolve) => signal.addEventListener('abort', resolve));
     ring.running.delete(key);
+    if (HANDOVER > 0) await new Promise((resolve) => setTimeout(resolve, Math.random() * HANDOVER));
   };
   ring.runPerKey(values ?? TARGETS, task, {
     ...(BALANCE && { balance: true }),
+    ...(HANDOVER && { handover: {} }),
     ...(MAX_TASKS && { maxTasks: Number(MAX_TASKS) }),
   });
   if (values) copyValues(ring, values).catch((_closedWhileJoining) => {});

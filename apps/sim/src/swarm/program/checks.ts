@@ -11,7 +11,7 @@ import type { Simulation } from '../../world/program/simulation.ts';
 import { excusesText, trafficFailure } from '../../world/program/traffic/failure-text.ts';
 import type { TrafficOptions } from '../../world/program/traffic/options.ts';
 import { RING_RULES } from './guarantees/ring-rules.ts';
-import { TASK_RULES, TASK_WARNINGS } from './guarantees/task-rules.ts';
+import { ORDER_RULE, TASK_RULES, TASK_WARNINGS } from './guarantees/task-rules.ts';
 import { GuaranteeWatch, type Rule } from './guarantees/watch.ts';
 
 /** A check at the end of a run. It throws, or returns false, if something is wrong. */
@@ -52,7 +52,7 @@ const PROGRESS_MS = 500;
 /** How long a run goes on after a request has failed, to see whether the replica serves it later. */
 const AFTER_FAILURE_MS = 5000;
 const TASK_ADVICE =
-  'A task must end when its signal aborts, and all replicas need the same balance option. To accept this, add --no-task-checks.';
+  'A task must end when its signal aborts, and all replicas need the same balance and handover options. If a task needs time to drain, give runPerKey() the option handover, with a timeoutMs above that time. To accept this, add --no-task-checks.';
 
 /** The name of the check of named requests. */
 export const SERVES_TEXT = 'every request succeeds in time, unless a fault excuses it';
@@ -69,7 +69,12 @@ export async function runAndCheck(
   const { sim, started } = await prepareSimulation(options);
   sim.every(PROGRESS_MS, () => plan.onProgress?.(sim));
   const taskRules = plan.skipsTaskChecks ? [] : TASK_RULES;
-  const rings = new GuaranteeWatch(sim, [...RING_RULES, ...taskRules, ...TASK_WARNINGS]);
+  const rings = new GuaranteeWatch(sim, [
+    ...RING_RULES,
+    ...taskRules,
+    ORDER_RULE,
+    ...TASK_WARNINGS,
+  ]);
   let isComplete = true;
   const runs = await check(sim, {
     text: options.allowCrashes ? 'the program starts' : 'no replica crashes or exits by itself',
@@ -87,6 +92,7 @@ export async function runAndCheck(
     ...(joins ? [CONVERGES] : []),
     ...(rings.hasRings ? RING_RULES.map((rule) => ringCheck(rings, rule)) : []),
     ...(rings.hasTasks ? taskRules.map((rule) => ringCheck(rings, rule, TASK_ADVICE)) : []),
+    ...(rings.hasHandover && !plan.skipsTaskChecks ? [ringCheck(rings, ORDER_RULE)] : []),
     ...(isNamed ? [SERVES] : []),
     ...plan.own,
   ];

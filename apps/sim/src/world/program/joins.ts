@@ -3,7 +3,7 @@ import type { Memberlist } from '@ml/gossip';
 import type { MemberlistKv } from '@ml/kv';
 import type { JoinedRing, JoinRingOptions } from '@ml/ring';
 import type { Namespace } from './modules/bindings.ts';
-import { observeTasks, type TaskCall } from './task-calls.ts';
+import { observeTasks, type TaskCall, type TaskHost } from './task-calls.ts';
 
 /** The functions with which a program joins, by the entry point that exports each. */
 export const JOIN_FUNCTIONS: ReadonlyMap<string, string> = new Map([
@@ -23,6 +23,11 @@ export class Joins {
     readonly options: JoinRingOptions;
     readonly tasks?: ReadonlyMap<string, readonly TaskCall[]>;
   }[] = [];
+  readonly #host: TaskHost;
+
+  constructor(host: TaskHost) {
+    this.#host = host;
+  }
 
   /** Takes the options and the result of one of the {@link JOIN_FUNCTIONS}. The casts follow from its name. */
   add(name: string, options: unknown, result: unknown): void {
@@ -32,7 +37,7 @@ export class Joins {
     // The deprecated form of joinRing() gives no owners.
     if (name === 'joinRing' && 'waitingFor' in Object(result)) {
       const ring = { joined: result as JoinedRing, options: options as JoinRingOptions };
-      this.rings.push({ tasks: observeTasks(ring.joined, ring.options.kv), ...ring });
+      this.rings.push({ tasks: observeTasks(ring.joined, ring.options.kv, this.#host), ...ring });
     }
     this.kv ??= this.cluster?.kv;
     this.memberlist ??= this.kv?.memberlist;

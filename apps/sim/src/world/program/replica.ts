@@ -308,7 +308,7 @@ export class SupervisedReplica implements Replica {
       exports: new Deferred(),
       ready: new Deferred(),
       ended: new Deferred(),
-      joins: new Joins(),
+      joins: new Joins({ order: world.taskOrder, owner }),
     };
     journal.lives.push(lifetime);
     journal.trace(`${name} starts`);

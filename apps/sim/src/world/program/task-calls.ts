@@ -1,5 +1,24 @@
-import type { JoinedRing, KeyTask, KeyTasks, KeyTasksOptions, RingStore } from '@ml/ring';
-import type { Clock } from '@ml/runtime';
+import type {
+  HandoverTaskStatus,
+  HandoverTasksOptions,
+  JoinedRing,
+  KeyTask,
+  KeyTasks,
+  RingStore,
+} from '@ml/ring';
+import type { SimProcess } from './process.ts';
+import { drainLimitMs, type TaskOrder } from './task-order.ts';
+
+/** The process that runs the tasks. */
+export interface TaskHost {
+  readonly order: TaskOrder;
+  readonly owner: Pick<SimProcess, 'ending'>;
+}
+
+interface CallSite extends TaskHost {
+  readonly kv: RingStore;
+  readonly ringKey: string;
+}
 
 /** One call of a program's task. It counts as running until it has ended and its signal has aborted. */
 interface Attempt {
@@ -22,11 +41,13 @@ const RECOVERY_MS = 60_000;
 /** One call of `runPerKey()`. It counts the calls of the program's function, instead of trusting the handle. */
 export class TaskCall {
   /** That of release 0.5.0 has no `keys`, `owner()` and `list()`. */
-  readonly handle: KeyTasks;
-  readonly options: KeyTasksOptions;
+  readonly handle: KeyTasks<HandoverTaskStatus>;
+  readonly options: Partial<HandoverTasksOptions>;
   readonly failures: Map<string, Failures> = new Map();
+  /** With `handover`: the tasks that have started too early, and the member that still ran each. A sample takes them. */
+  readonly overlaps: Map<string, string> = new Map();
   isClosed: boolean = false;
-  readonly #clock: Clock;
+  readonly #site: CallSite;
   readonly #attempts = new Set<Attempt>();
   /** Undefined if the keys come from the store. */
   #listed: ReadonlySet<string> | undefined;
@@ -34,9 +55,9 @@ export class TaskCall {
   constructor(
     runPerKey: JoinedRing['runPerKey'],
     [keys, task, options]: Parameters<JoinedRing['runPerKey']>,
-    clock: Clock,
+    site: CallSite,
   ) {
-    this.#clock = clock;
+    this.#site = site;
     this.options = options ?? {};
     const observed = typeof task === 'function' ? this.#observed(task) : task;
     const handle = this.#passKeys(keys, (copy) => runPerKey(copy, observed, options));
@@ -78,6 +99,7 @@ export class TaskCall {
     return async (key, context) => {
       const attempt = { key, signal: context.signal, hasEnded: false };
       this.#attempts.add(attempt);
+      this.#checkOrder(attempt);
       try {
         await task(key, context);
         this.failures.delete(key);
@@ -92,8 +114,25 @@ export class TaskCall {
     };
   }
 
+  #checkOrder(attempt: Attempt): void {
+    const { handover } = this.options;
+    const { kv, ringKey, order, owner } = this.#site;
+    const { memberlist } = kv;
+    if (handover === undefined || memberlist === undefined) return;
+    const overtaken = order.start({
+      scope: `${ringKey}\n${handover.name ?? ''}`,
+      key: attempt.key,
+      member: memberlist.self.name,
+      signal: attempt.signal,
+      timeoutMs: drainLimitMs(handover),
+      knows: (member) => memberlist.members().some(({ name }) => name === member),
+      isOver: () => owner.ending !== undefined || (attempt.hasEnded && attempt.signal.aborted),
+    });
+    if (overtaken !== undefined) this.overlaps.set(attempt.key, overtaken);
+  }
+
   #countFailure(key: string, error: unknown): void {
-    const lastAt = this.#clock.now();
+    const lastAt = this.#site.kv.runtime.clock.now();
     const known = this.failures.get(key);
     const { count, firstAt } =
       known && lastAt - known.lastAt < RECOVERY_MS ? known : { count: 0, firstAt: lastAt };
@@ -108,13 +147,14 @@ export class TaskCall {
 export function observeTasks(
   joined: JoinedRing,
   kv: RingStore,
+  host: TaskHost,
 ): ReadonlyMap<string, readonly TaskCall[]> {
   const calls = new Map<string, readonly TaskCall[]>();
   // Releases before 0.5.0 lack it.
   if (typeof joined.runPerKey !== 'function') return calls;
   const original = joined.runPerKey.bind(joined);
-  const runPerKey = (...args: Parameters<JoinedRing['runPerKey']>): KeyTasks => {
-    const call = new TaskCall(original, args, kv.runtime.clock);
+  const runPerKey = (...args: Parameters<JoinedRing['runPerKey']>): TaskCall['handle'] => {
+    const call = new TaskCall(original, args, { kv, ringKey: joined.ring.key, ...host });
     const source = String(args[1]);
     const known = calls.get(source) ?? [];
     const closed = known.findIndex(({ isClosed }) => isClosed);

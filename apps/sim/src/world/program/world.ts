@@ -23,6 +23,7 @@ import { Scheduler } from './node-scheduler.ts';
 import { integer, type SimulateOptions } from './options.ts';
 import type { PostgresServer } from './postgres/server.ts';
 import { type Machine, type ProcessOptions, SimProcess } from './process.ts';
+import { TaskOrder } from './task-order.ts';
 import type { LoadBalancer } from './traffic/load-balancer.ts';
 
 /** A program to run, and the callbacks of its supervisor. */
@@ -50,6 +51,7 @@ export class World {
   readonly network: Network;
   readonly names: NameService;
   readonly journal: Journal;
+  readonly taskOrder: TaskOrder;
   readonly seed: number;
   readonly startUnixMs: number;
   readonly allowsCrashes: boolean;
@@ -86,6 +88,7 @@ export class World {
     this.scheduler = new Scheduler(seed, Object(options.env).TZ ?? timeZone);
     this.network = new Network(this.scheduler);
     this.names = new NameService(this.network);
+    this.taskOrder = new TaskOrder(this.scheduler);
     this.journal = new Journal(this.scheduler, this.network, integer('keepLogs', keepLogs, 1, 1e7));
     this.journal.isStrict = options.strict ?? false;
     if (options.tracePayloads) this.journal.tracePayloads();

@@ -1,5 +1,6 @@
 /** The guarantees of `runPerKey()`, with the times that docs/reference/guarantees.md states. */
 import { errorMessage } from '@ml/runtime';
+import { drainLimitMs } from '../../../world/program/task-order.ts';
 import type { Connectivity } from './connectivity.ts';
 import { failoverMs, JOIN_MS, wrong } from './ring-rules.ts';
 import type { TaskGroup, Worker } from './task-sample.ts';
@@ -43,7 +44,8 @@ export const TASK_RULES: readonly Rule[] = [
     'an instance runs the tasks of the keys that it owns, and no others',
     function* ({ workers }) {
       for (const worker of workers.filter(({ isReady, call }) => isReady && !call?.isClosed)) {
-        const { id, keys, counts, unserved } = worker;
+        const { id, call, keys, counts, unserved, waiting } = worker;
+        const drainMs = drainLimitMs(call?.options.handover);
         for (const key of keys) {
           const count = counts.get(key) ?? 0;
           const isDue = ownerOf(worker, key) === id && !unserved.has(key);
@@ -51,12 +53,25 @@ export const TASK_RULES: readonly Rule[] = [
           const text = isDue
             ? `ran ${count} tasks of its key ${key}`
             : `still ran the task of ${key}, which it had lost,`;
-          yield wrong(`${id} ${text}`, HANDOVER_MS);
+          const isHandedOver = !isDue || waiting.has(key);
+          yield wrong(`${id} ${text}`, HANDOVER_MS + (isHandedOver ? drainMs : 0));
         }
       }
     },
   ),
 ];
+
+/** For calls with `handover`. */
+export const ORDER_RULE: Rule = taskRule(
+  'without a fault, a task starts only after the last task of its key has ended',
+  function* (group, network) {
+    for (const { id, overlaps } of group.workers) {
+      if (overlaps.size === 0 || hasFault(group, network)) continue;
+      for (const [key, member] of overlaps)
+        yield wrong(`${id} started the task of ${key}, which ${member} still ran,`, 0);
+    }
+  },
+);
 
 /** What leaves work undone, but breaks no guarantee. */
 export const TASK_WARNINGS: readonly Rule[] = [
@@ -69,6 +84,16 @@ export const TASK_WARNINGS: readonly Rule[] = [
       }
     }
   }),
+  taskRule(
+    'Each deploy leaves keys without a task until a heartbeat expires; await kv.shutdown() on SIGTERM',
+    function* ({ crashed }) {
+      for (const { id, member } of crashed) {
+        const { stoppingMs, end = '' } = member.lifetime;
+        if (stoppingMs !== undefined && /^(exit |SIGTERM)/.test(end))
+          yield wrong(`${id} exited without leaving`, 0);
+      }
+    },
+  ),
   taskRule('maxTasks left keys unserved', function* ({ workers }) {
     for (const { id, unserved } of workers)
       for (const key of unserved) yield wrong(`${id} had no slot for ${key}`, HANDOVER_MS);

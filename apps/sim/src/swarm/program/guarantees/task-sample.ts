@@ -11,6 +11,10 @@ export interface Worker extends RingView {
   readonly counts: ReadonlyMap<string, number>;
   /** The keys that it leaves because it has reached `maxTasks`. */
   readonly unserved: ReadonlySet<string>;
+  /** With `handover`: the keys whose task waits for another member. */
+  readonly waiting: ReadonlySet<string>;
+  /** {@link TaskCall.overlaps} since the last sample. */
+  readonly overlaps: ReadonlyMap<string, string>;
 }
 
 /** One call of `runPerKey()` across the replicas. */
@@ -70,8 +74,12 @@ function similarity(a: TaskCall, b: TaskCall): number {
 
 function workerOf(view: RingView, call: TaskCall | undefined): Worker {
   const counts = call?.counts() ?? new Map<string, number>();
-  const isFull = call?.options.maxTasks !== undefined && counts.size >= call.options.maxTasks;
-  const unserved = isFull ? call.handle.list().filter(({ state }) => state === 'unserved') : [];
+  const { handover, maxTasks = Number.POSITIVE_INFINITY } = call?.options ?? {};
+  const keysThatAre = (wanted: string): readonly string[] =>
+    call?.handle.list().flatMap(({ key, state }) => (state === wanted ? [key] : [])) ?? [];
+  const waiting = new Set(handover && keysThatAre('waiting'));
+  const overlaps = new Map(call?.overlaps);
+  call?.overlaps.clear();
   // A process that closes its tasks to shut down answers for their keys until it has left the ring.
   const isOver =
     call === undefined || (call.isClosed && view.member.lifetime.stoppingMs === undefined);
@@ -79,7 +87,9 @@ function workerOf(view: RingView, call: TaskCall | undefined): Worker {
     call,
     counts,
     keys: isOver ? new Set() : call.keys(),
-    unserved: new Set(unserved.map(({ key }) => key)),
+    unserved: new Set(counts.size + waiting.size >= maxTasks ? keysThatAre('unserved') : []),
+    waiting,
+    overlaps,
     ...view,
   };
 }

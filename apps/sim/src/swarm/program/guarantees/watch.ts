@@ -49,6 +49,8 @@ export class GuaranteeWatch {
   hasRings: boolean = false;
   /** Whether any has called `runPerKey()`. */
   hasTasks: boolean = false;
+  /** Whether any has given it the option `handover`. */
+  hasHandover: boolean = false;
   readonly #histories = new Map<Rule, ReadonlyMap<string, History>>();
 
   /** @param needsRing whether to begin only when a replica has a ring, since a sample takes time for each pair of replicas */
@@ -62,6 +64,9 @@ export class GuaranteeWatch {
       const rings = await sampleRings(network.processes);
       const tasks = rings.flatMap(sampleTasks);
       this.hasTasks ||= tasks.length > 0;
+      this.hasHandover ||= tasks.some(({ workers }) =>
+        workers.some(({ call }) => call?.options.handover),
+      );
       for (const rule of rules) this.#judge(rule, { network, rings, tasks }, sim.now);
     });
   }
