@@ -27,7 +27,7 @@ export interface Memberlist extends AsyncDisposable {
    * Silence in that time is not the fault of another member. G-78
    */
   readonly behindMs: number;
-  /** Whether this member sees no fault: nobody is suspect or recently dead, and no packets to `peers` fail. */
+  /** @deprecated Use `healthScore` and `members()`. True if nobody is suspect or recently dead, and no packets to `peers` fail. */
   isCalm?(peers: readonly Member[]): boolean;
   /** Number of members that are alive or suspect, this one included. */
   readonly memberCount: number;

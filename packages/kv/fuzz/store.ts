@@ -10,7 +10,12 @@ import { jsonLww, LwwMap } from '../src/index.ts';
 import { kvMetrics } from '../src/metrics.ts';
 import { usageStatsCodec, versionsCodec } from '../src/pyroscope.ts';
 import { KvStore } from '../src/store/store.ts';
-import { encodeDigestMessage, encodeVectorMessage } from '../src/sync/messages.ts';
+import {
+  ALL_IDS,
+  encodeDigestMessage,
+  encodeDirectPair,
+  encodeVectorMessage,
+} from '../src/sync/messages.ts';
 import { Sync } from '../src/sync/sync.ts';
 import { fromHex } from '../test/support/bytes.ts';
 import { vectorFile } from '../test/support/vectors.ts';
@@ -54,6 +59,7 @@ export function fuzzStore(_input: Uint8Array, random: Random): void {
     healthScore: none,
     joinState: () => 'joined',
     isolated: none,
+    broadcastsFor: () => undefined,
   };
   const metrics = kvMetrics({ registerer: noMetrics, figures, signal });
   const store = new KvStore({
@@ -141,9 +147,18 @@ function randomSyncMessages(random: Random, key: string, pair: Uint8Array): read
     key,
     heartbeats: [{ id: random.int(3), checksum: 1, timestamp: random.int(9) }],
   };
-  const fields = { from: 'a', periodMs: 2000, maxDelayMs: 2000, fallbackMs: 1, wanted: [] };
+  const fields = {
+    from: 'a',
+    periodMs: 2000,
+    maxDelayMs: 2000,
+    isAnswer: random.int(2) === 0,
+    hasItems: true,
+    range: ALL_IDS,
+    wanted: random.int(4) === 0 ? [1] : [],
+  };
   const messages = [
     ...encodeVectorMessage({ ...vector, ...fields }, 1400),
+    encodeDirectPair(pair),
     encodeDigestMessage({ root: 1n, vectors: [vector], digests: new Map([[key, 2n]]) }),
     encodeDigestMessage({ wanted: [key], pairs: joinPairs([pair]) }),
   ];

@@ -61,6 +61,8 @@ interface KvFigures {
   /** 1 or 0. K-44 */
   isolated(): number;
   joinState(): string;
+  /** The name of a member that makes this one broadcast its heartbeats. K-81 */
+  broadcastsFor(): string | undefined;
 }
 
 const PREFIX = 'memberlist_client_';
@@ -143,6 +145,18 @@ export function kvMetrics({ registerer, figures, signal }: KvMetricsOptions): Kv
     collect: (g) => {
       for (const state of ['joined', 'alone', 'unknown'])
         g.labels({ state }).set(Number(state === figures.joinState()));
+    },
+  });
+  registerer.gauge({
+    name: 'ml_kv_heartbeats_broadcast',
+    aggregator: 'max',
+    help: '1 while this member broadcasts its heartbeats because the named member does not understand heartbeat vectors. Otherwise 0, with an empty name.',
+    labels: ['member'],
+    signal,
+    collect: (g) => {
+      const member = figures.broadcastsFor();
+      g.reset();
+      g.labels({ member: member ?? '' }).set(Number(member !== undefined));
     },
   });
   const rejectedPairs = registerer.counter({

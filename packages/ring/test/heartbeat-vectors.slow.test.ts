@@ -1,10 +1,25 @@
+import { memoryMetrics } from '@ml/metrics';
 import { describe, expect, test } from 'vitest';
-import { vectorCluster } from './support/vector-cluster.ts';
+import { encodeKeyValuePair } from '../../kv/src/codecs/key-value-pair.ts';
+import {
+  ALL_IDS,
+  encodeDirectPair,
+  encodeVectorMessage,
+  MAX_TIMESTAMP,
+} from '../../kv/src/sync/messages.ts';
+import { RingDesc, ringCodec } from '../src/index.ts';
+import { KEY, vectorCluster } from './support/vector-cluster.ts';
 
 /** The period, the rounding of timestamps, and the delay of vectors. */
 const CALM_AGE_MS = 2000 + 1000 + 2000;
 const TIMEOUT_MS = 10_000;
 const AS_GO = { syncMessages: false };
+
+function warningsOf({ lines }) {
+  return lines
+    .filter(({ message }) => message.startsWith('heartbeats are broadcast'))
+    .map(({ fields }) => fields);
+}
 
 async function idle(count, given) {
   const cluster = vectorCluster();
@@ -27,11 +42,14 @@ describe('an idle ring, K-81', () => {
     },
   );
 
-  test('broadcasts if its timeout has no room for a delay', async () => {
-    const config = { heartbeatTimeoutMs: 5000 };
-    expect(await idle(4, { ring: { config } })).toEqual(
-      await idle(4, { ring: { config, heartbeats: 'broadcast' } }),
-    );
+  test('sends no more with a longer period', async () => {
+    let before = Number.POSITIVE_INFINITY;
+    for (const heartbeatPeriodMs of [2000, 4000, 5000, 15_000]) {
+      const { bytesPerS, ageMs } = await idle(6, { ring: { config: { heartbeatPeriodMs } } });
+      expect(bytesPerS).toBeLessThanOrEqual(before);
+      expect(ageMs).toBeLessThanOrEqual(heartbeatPeriodMs + 3000);
+      before = bytesPerS;
+    }
   });
 
   test('stays quiet and in time among observers, plain stores and members without the codec', async () => {
@@ -71,7 +89,7 @@ describe('an idle ring, K-81', () => {
     expect((await measure(120_000)).ageMs).toBeLessThan(TIMEOUT_MS);
   });
 
-  test('broadcasts any other change at once', async () => {
+  test('sends any other change at once', async () => {
     const { grow, all, runtime } = vectorCluster();
     await grow(9);
     await runtime.settle(all[0].ring.lifecycler.changeReadOnly(true));
@@ -79,7 +97,7 @@ describe('an idle ring, K-81', () => {
     expect(all.filter((one) => !one.entryOf('i0').readOnly)).toHaveLength(0);
   });
 
-  test('fetches an entry whose broadcast a member has missed', async () => {
+  test('fetches an entry whose change a member has missed', async () => {
     const { grow, all, runtime } = vectorCluster();
     await grow(4, { store: { gossip: { pushPullIntervalMs: 0 } } });
     all[3].drops = ({ bytes }) => bytes.length > 400;
@@ -91,12 +109,17 @@ describe('an idle ring, K-81', () => {
 
 describe('heartbeats are broadcast', () => {
   test('while a member does not understand vectors', async () => {
-    const { add, grow, measure, runtime, all } = vectorCluster();
-    await grow(4);
+    const { add, grow, measure, runtime, all, log } = vectorCluster();
+    const metrics = memoryMetrics();
+    const gauge = (member) => metrics.value('ml_kv_heartbeats_broadcast', { member });
+    await add({ store: { metrics } });
+    await grow(3);
     const old = await add({ store: AS_GO });
     await runtime.runFor(15_000);
     const mixed = await measure(20_000);
     expect(mixed.bytesPerS).toBeGreaterThan(4000);
+    expect(gauge(old.kv.name)).toBe(1);
+    expect(warningsOf(log)).toMatchObject(Array(4).fill({ member: old.kv.name }));
     await runtime.settle(
       old.ring
         .close()
@@ -105,20 +128,75 @@ describe('heartbeats are broadcast', () => {
     );
     expect((await measure(20_000, all.slice(0, 4))).ageMs).toBeLessThanOrEqual(CALM_AGE_MS);
     expect((await measure(20_000, all.slice(0, 4))).bytesPerS).toBeLessThan(700);
+    expect([gauge(old.kv.name), gauge('')]).toEqual([undefined, 0]);
   });
 
-  test.each([1, 2, 3, 4, 5, 6])(
-    'in time after half of the members vanish: seed %i',
-    async (seed) => {
-      const { grow, measure, all, network } = vectorCluster(seed);
-      await grow(10);
-      for (const { host, node } of all.splice(5)) {
-        network.kill(host);
-        node.pause();
-      }
-      expect((await measure(20_000)).ageMs).toBeLessThan(TIMEOUT_MS);
-    },
-  );
+  test.each([
+    [{ heartbeatTimeoutMs: 4999 }, { heartbeatTimeoutMs: 5000 }],
+    [{ maxHeartbeatBehindMs: 1999 }, { maxHeartbeatBehindMs: 2000 }],
+  ])('with %o, and a warning names the value that suffices', async (config, needed) => {
+    const { grow, measure, log } = vectorCluster();
+    await grow(4, { ring: { config } });
+    expect((await measure(10_000)).bytesPerS).toBeGreaterThan(3000);
+    expect(warningsOf(log)[0]).toMatchObject(needed);
+    const { bytesPerS, ageMs } = await idle(4, { ring: { config: needed } });
+    expect(bytesPerS).toBeLessThan(700);
+    expect(ageMs).toBeLessThan(5000);
+  });
+
+  test.each([
+    [109, true],
+    [110, false],
+    [119, false],
+    [120, true],
+  ])('beside a member of version %i: %s, K-80', async (max, isBroadcast) => {
+    const { grow, measure } = vectorCluster();
+    await grow(3);
+    await grow(1, { store: { gossip: { delegateVersions: { min: 0, current: 0, max } } } });
+    expect((await measure(10_000)).bytesPerS > 3000).toBe(isBroadcast);
+  });
+});
+
+describe('vectors carry heartbeats', () => {
+  test.each([
+    [5, 10, 1],
+    [5, 10, 2],
+    [1, 10, 3],
+    [17, 20, 4],
+    [17, 20, 5],
+  ])('in time after %i of %i members vanish: seed %i', async (lost, count, seed) => {
+    const { grow, measure, all, crash } = vectorCluster(seed);
+    await grow(count);
+    crash(all.splice(count - lost));
+    const { ageMs, bytesPerS } = await measure(20_000);
+    expect(ageMs).toBeLessThan(7000);
+    expect(bytesPerS).toBeLessThan((1000 * count) / (count - lost));
+  });
+
+  test('in several packets, each of which gets only its own part of the answer', async () => {
+    const { grow, measure } = vectorCluster(1, { mode: 'udp', link: { loss: 0.05 } });
+    // The label leaves room for fewer than ten heartbeats.
+    await grow(20, { store: { gossip: { maxPacketBytes: 512, label: 'x'.repeat(240) } } });
+    const { ageMs, bytesPerS } = await measure(20_000);
+    expect(ageMs).toBeLessThan(7000);
+    expect(bytesPerS).toBeLessThan(5000);
+  });
+
+  test('while an instance drains', async () => {
+    const { add, grow, measure } = vectorCluster();
+    const { ring } = await add({ ring: { config: { finalSleepMs: 30_000 } } });
+    await grow(4);
+    void ring.leave();
+    expect((await measure(20_000)).bytesPerS).toBeLessThan(700);
+  });
+
+  test('past members without the codec, although another member needs broadcasts', async () => {
+    const { add, grow, measure } = vectorCluster();
+    await grow(3);
+    await add({ ring: false, store: { codecs: [], ...AS_GO } });
+    await grow(20, { ring: false, store: { codecs: [] } });
+    expect((await measure(30_000)).ageMs).toBeLessThan(6000);
+  });
 
   test.each([
     [4, 1500],
@@ -131,24 +209,69 @@ describe('heartbeats are broadcast', () => {
     expect((await measure(40_000)).ageMs).toBeLessThan(TIMEOUT_MS);
   });
 
-  test('by all when only one member misses its vectors', async () => {
-    const { grow, measure, all } = vectorCluster();
-    await grow(5, { store: { gossip: { compression: false } } });
-    // After the checksum comes the type of a user message, and then the mark of a sync message.
-    all[4].drops = ({ bytes }) => bytes[5] === 8 && bytes[6] === 0xff;
-    const { ageMs, bytesPerS } = await measure(60_000);
-    expect(bytesPerS).toBeGreaterThan(2000);
-    expect(ageMs).toBeLessThan(TIMEOUT_MS);
-  });
+  test.each([1000, 2000])(
+    'to a second process that waits for the same id, every %i ms',
+    async (heartbeatPeriodMs) => {
+      const { add, grow, runtime } = vectorCluster();
+      const config = { heartbeatPeriodMs };
+      await grow(12, { ring: { config } });
+      const twin = await add({ ring: { config, instance: { id: 'i1' } } });
+      for (let step = 0; step < 200; step++) {
+        await runtime.runFor(200);
+        expect(await twin.ring.waitingFor()).toBeDefined();
+      }
+      expect(await twin.ring.waitingFor()).toMatch(/another process/);
+    },
+  );
+});
 
-  test('while a second process waits for the same id', async () => {
-    const { add, grow, runtime, measure, all } = vectorCluster();
-    await grow(5);
-    const twin = await add({ ring: { instance: { id: 'i1' } } });
-    await runtime.runFor(20_000);
-    expect((await measure(30_000, all.slice(0, 5))).bytesPerS).toBeGreaterThan(4000);
-    expect(await twin.ring.waitingFor()).toMatch(/another process/);
-  });
+describe.each(['vector', 'vector with a wrong checksum', 'direct pair'])('a %s', (kind) => {
+  test.each([2 ** 40, MAX_TIMESTAMP, 2 ** 52, Number.MAX_SAFE_INTEGER])(
+    'with the timestamp %d freezes no instance',
+    async (timestamp) => {
+      const { grow, all, runtime } = vectorCluster();
+      await grow(3);
+      const ring = RingDesc.of([all[0].entryOf('i0').with({ heartbeatUnixS: timestamp })]);
+      const [{ id, checksum }] = ringCodec.heartbeats.of(ring);
+      const heartbeats = [{ id, timestamp, checksum: kind === 'vector' ? checksum : 1 }];
+      const pace = { periodMs: 2000, maxDelayMs: 2000 };
+      const pair = { key: KEY, codec: ringCodec.id, value: ringCodec.encode(ring) };
+      const [packet] =
+        kind === 'direct pair'
+          ? [encodeDirectPair(encodeKeyValuePair(pair))]
+          : encodeVectorMessage(
+              { key: KEY, from: 'i2', heartbeats, range: ALL_IDS, wanted: [], ...pace },
+              1400,
+            );
+      all[2].kv.memberlist.sendBestEffort(all[1].kv.memberlist.self, packet);
+      await runtime.runFor(100);
+      for (let step = 0; step < 4; step++) {
+        const before = all[1].entryOf('i0').heartbeatUnixS;
+        await runtime.runFor(6000);
+        expect(all[1].entryOf('i0').heartbeatUnixS).toBeGreaterThan(before);
+      }
+    },
+  );
+});
+
+test('a kind of sync packet from a later version is ignored, K-80', async () => {
+  const { add, runtime } = vectorCluster();
+  const metrics = memoryMetrics();
+  const [to, from] = [await add({ store: { metrics } }), await add()];
+  // Field 13, and then a vector that is cut short.
+  for (const tag of [0x6a, 0x0a])
+    from.kv.memberlist.sendBestEffort(to.kv.memberlist.self, Uint8Array.of(0xff, tag, 9));
+  await runtime.runFor(100);
+  expect(metrics.value('memberlist_client_received_broadcasts_invalid_total')).toBe(1);
+});
+
+test('a join costs each member a few copies of one entry, K-83', async () => {
+  const { grow, add, network, runtime } = vectorCluster();
+  await grow(12);
+  const before = network.totalTraffic().sentBytes;
+  await add();
+  await runtime.runFor(2000);
+  expect((network.totalTraffic().sentBytes - before) / 12).toBeLessThan(4000);
 });
 
 test('a push/pull carries heartbeats without their entries, K-82', async () => {

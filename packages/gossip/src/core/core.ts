@@ -216,13 +216,11 @@ export class GossipCore {
     return this.#responder.answerStreamPing(message, from);
   }
 
-  /** Sends an application message in a packet of its own. */
-  sendUserMessage(now: number, to: Member, payload: Uint8Array): void {
-    this.#turn(now, () => {
-      const entry = this.#context.members.find(to.name);
-      const checksum = entry !== undefined && understands(entry.identity, 'checksum');
-      this.#outbox.send(to.address, { messages: [], payloads: [payload] }, { checksum });
-    });
+  /** Sends an application message in a packet of its own. It needs no turn, as it touches neither members nor timers. */
+  sendUserMessage(to: Member, payload: Uint8Array): void {
+    const entry = this.#context.members.find(to.name);
+    const checksum = entry !== undefined && understands(entry.identity, 'checksum');
+    this.#outbox.send(to.address, { messages: [], payloads: [payload] }, { checksum });
   }
 
   /** Pings any address. Calls `done` with the round trip in milliseconds, or with undefined if there was no answer. */

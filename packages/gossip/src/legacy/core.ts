@@ -146,7 +146,7 @@ export class GossipCore {
   }
 
   sendUserMessage(now: number, to: Member, payload: Uint8Array): void {
-    this.#at(now).sendUserMessage(now, to, payload);
+    this.#at(now).sendUserMessage(to, payload);
   }
 
   hasten(now: number): void {

@@ -280,11 +280,9 @@ class OpenMemberlist implements Memberlist {
         `the message has ${bytes.length} bytes, and a UDP packet takes ${MAX_UDP_MESSAGE_BYTES}: use sendReliable()`,
       );
     }
-    const send = (payload: Uint8Array): void =>
-      this.#driver.turn((now) => this.#core.sendUserMessage(now, to, payload));
-    // A reply from `onMessage` waits until the turn has ended.
-    if (this.#core.isInTurn) void Promise.resolve(new Uint8Array(bytes)).then(send);
-    else send(bytes);
+    // Within the turn of its request, a reply can use that one's connection, and stands in for the answer to a ping.
+    if (this.#core.isInTurn) this.#core.sendUserMessage(to, bytes);
+    else this.#driver.turn(() => this.#core.sendUserMessage(to, bytes));
   }
 
   async sendReliable(

@@ -99,14 +99,14 @@ describe('the core sends the same bytes as memberlist', () => {
     harness.receive(alive('b'));
     harness.effects();
     const [to] = harness.core.members().filter((member) => member.name === 'node-b');
-    harness.run((core, now) => to && core.sendUserMessage(now, to, new TextEncoder().encode('hi')));
+    harness.run((core) => to && core.sendUserMessage(to, new TextEncoder().encode('hi')));
     expect(sentHex(harness)).toEqual([vector('flow/user-besteffort-crc').hex]);
   });
 
   test('flow/user-toaddress-nocrc: no checksum for unknown members', () => {
     const harness = quiet();
     const to = { ...harness.core.self, name: 'stranger' };
-    harness.run((core, now) => core.sendUserMessage(now, to, new TextEncoder().encode('hi')));
+    harness.run((core) => core.sendUserMessage(to, new TextEncoder().encode('hi')));
     expect(sentHex(harness)).toEqual([vector('flow/user-toaddress-nocrc').hex]);
   });
 
@@ -253,7 +253,7 @@ describe('the core sends the same bytes as memberlist', () => {
     harness.effects();
     const to = harness.core.member('node-b') ?? harness.core.self;
     const send = (message: string): void =>
-      harness.run((core, now) => core.sendUserMessage(now, to, new TextEncoder().encode(message)));
+      harness.run((core) => core.sendUserMessage(to, new TextEncoder().encode(message)));
     send('short');
     expect(sentHex(harness).map((hex) => hex.slice(10))).toEqual([
       vector('flow/uncompressed-packet').hex,
@@ -266,7 +266,7 @@ describe('the core sends the same bytes as memberlist', () => {
   test('flow/label-packet: every packet has the label', () => {
     const harness = new Harness({ config: { label: 'prod' } });
     const to = { ...harness.core.self, name: 'stranger' };
-    harness.run((core, now) => core.sendUserMessage(now, to, new TextEncoder().encode('x')));
+    harness.run((core) => core.sendUserMessage(to, new TextEncoder().encode('x')));
     expect(sentHex(harness)).toEqual([vector('flow/label-packet').hex]);
   });
 });

@@ -13,7 +13,7 @@ export interface HeartbeatCodec<T> {
   of(value: T): readonly Heartbeat[];
   /**
    * Applies the heartbeats that are newer than their items. `change` has the items that match, with their new timestamps.
-   * `missing` has the ids of those that are absent, differ or are tombstones.
+   * `missing` has the ids of those that are absent, differ or are tombstones, and may have those that differ at the same timestamp.
    */
   raise(
     value: T,

@@ -8,7 +8,7 @@ import type { RejectReason, Via } from '../metrics.ts';
 import { MAX_KEY_BYTES } from '../store/key.ts';
 import { OpaquePairs } from '../store/opaque-pairs.ts';
 import type { KvStore, ReceivedPair } from '../store/store.ts';
-import { isSyncMessage } from '../sync/messages.ts';
+import { DIRECT_PAIR_FIELD, decodeDirectPair, isSyncMessage } from '../sync/messages.ts';
 import type { Sync } from '../sync/sync.ts';
 import { type LateCodecs, RING_CODEC_ID } from './late-codecs.ts';
 import { MergeQueue, type MergeQueueOptions } from './merge-queue.ts';
@@ -34,8 +34,8 @@ export interface KvDelegateOptions extends MergeQueueOptions {
   readonly observer: () => Observer | undefined;
 }
 
-/** What a pair came in: a gossip message, a scheduled push/pull, or the push/pull of a join. */
-type Carrier = 'gossip' | 'state' | 'join';
+/** What a pair came in: a gossip message, a sync packet, a scheduled push/pull, or the push/pull of a join. */
+type Carrier = 'gossip' | 'direct' | 'state' | 'join';
 
 /**
  * Connects a store with the gossip protocol, which calls the public methods. Checks what others send, and has a
@@ -57,6 +57,9 @@ export class KvDelegate implements Delegate, Disposable {
     this.#log = new LimitedLog(options.runtime, { intervalMs: MINUTE_MS });
     this.#queue = new MergeQueue(options);
     this.#recent = new RecentMessages(options.runtime.clock);
+    options.sync.channel.handle(DIRECT_PAIR_FIELD, (packet, from) =>
+      this.#onChange(decodeDirectPair(packet), 'direct', from),
+    );
     if (options.handOverUnknownCodecs) {
       this.#opaque = new OpaquePairs(options.runtime.clock, options.tombstoneTimeoutMs);
     }
@@ -80,21 +83,12 @@ export class KvDelegate implements Delegate, Disposable {
     metrics.receivedBroadcastsBytes.inc(bytes.length);
     if (isSyncMessage(bytes)) {
       try {
-        this.#options.sync.channel.receive(bytes);
+        this.#options.sync.channel.receive(bytes, from);
       } catch (err) {
         metrics.receivedBroadcastsInvalid.inc();
         this.#refuse('malformed', { via: 'gossip', from }, { bytes: bytes.length, err });
       }
-      return;
-    }
-    if (this.#recent.has(bytes)) return;
-    const message = this.#read(bytes, 'gossip', from);
-    if (message === undefined) {
-      metrics.receivedBroadcastsInvalid.inc();
-      return;
-    }
-    const { ip, pair } = message;
-    this.#queue.add({ bytes, ip, key: pair.key, run: () => this.#merge(message) });
+    } else this.#onChange(bytes, 'gossip', from);
   }
 
   broadcasts(overheadBytes: number, maxBytes: number): readonly Uint8Array[] {
@@ -166,6 +160,17 @@ export class KvDelegate implements Delegate, Disposable {
     this.#queue[Symbol.dispose]();
   }
 
+  #onChange(bytes: Uint8Array, carrier: Carrier, from: Sender): void {
+    if (this.#recent.has(bytes)) return;
+    const message = this.#read(bytes, carrier, from);
+    if (message === undefined) {
+      this.#options.metrics.receivedBroadcastsInvalid.inc();
+      return;
+    }
+    const { ip, pair } = message;
+    this.#queue.add({ bytes, ip, key: pair.key, run: () => this.#merge(message) });
+  }
+
   #mergePair(bytes: Uint8Array, carrier: Carrier, from: Sender): void {
     const message = this.#read(bytes, carrier, from);
     if (message !== undefined) this.#merge(message);
@@ -216,7 +221,8 @@ export class KvDelegate implements Delegate, Disposable {
 
   /** Reads a pair, and checks it as far as that is possible without its value. */
   #read(bytes: Uint8Array, carrier: Carrier, from: Sender): Message | undefined {
-    const via: Via = carrier === 'gossip' ? 'gossip' : 'push_pull';
+    const isDirect = carrier === 'direct';
+    const via: Via = carrier === 'gossip' || isDirect ? 'gossip' : 'push_pull';
     let pair: KeyValuePair;
     try {
       pair = decodeKeyValuePair(bytes);
@@ -225,11 +231,11 @@ export class KvDelegate implements Delegate, Disposable {
       return undefined;
     }
     const reason = this.#faultOf(pair);
-    if (reason === undefined) return { pair, bytes, via, from, ip: ipOf(from) };
+    if (reason === undefined) return { pair, bytes, via, isDirect, from, ip: ipOf(from) };
     if (reason === 'unknown_codec') this.#keepOpaque(pair, bytes, carrier);
     if (reason === 'unknown_codec' && pair.codec === RING_CODEC_ID) {
       const merge = (copy: Uint8Array): void => this.#mergePair(copy, carrier, from);
-      if (this.#options.lateCodecs?.hold(bytes, carrier !== 'gossip', merge)) return undefined;
+      if (this.#options.lateCodecs?.hold(bytes, via === 'push_pull', merge)) return undefined;
     }
     const fields = { key: pair.key.slice(0, 200), codec: pair.codec.slice(0, 200) };
     this.#refuse(reason, { via, from }, { ...fields, bytes: bytes.length });

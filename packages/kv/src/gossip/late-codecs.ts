@@ -51,6 +51,8 @@ export class LateCodecs implements Disposable {
       if (!(id === RING_CODEC_ID && this.#mergeHeld()) && memberlist !== undefined) {
         const pull = new StatePuller(this.#runtime).pull(memberlist, {
           limitMs: PULL_LIMIT_MS,
+          // Only a few of many members may have the codec.
+          maxAsked: memberlist.memberCount,
           isWanted: (pair) => pair.codec === id,
           isEnough: () => true,
         });

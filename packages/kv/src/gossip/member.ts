@@ -91,6 +91,7 @@ export class KvMember {
         members: () => this.#memberlist?.memberCount ?? 0,
         healthScore: () => this.#memberlist?.healthScore ?? 0,
         joinState: () => this.joins.state.type,
+        broadcastsFor: () => this.sync.vectors.broadcastsFor,
         isolated: () => Number(this.isolation !== undefined),
       },
       signal: this.lifecycle.closed,
@@ -259,7 +260,7 @@ export class KvMember {
       onRemoval: (key, codecId, resend) => this.#observer?.repeat(key, codecId, resend),
       mayRelay: (key, codecId) => this.#observer?.mayRelay(key, codecId) ?? true,
       onReceived: (key, value) => this.dependents.onReceived(key, value),
-      isCarried: (publication) => this.sync.vectors.carries(publication),
+      isCarried: (publication) => this.sync.vectors.carry(publication),
       onDeleted: (key, isOwn) => {
         const by = isOwn ? this.name : undefined;
         this.journal.add(deletionEntry(key, by, runtime.clock.unixMs()));

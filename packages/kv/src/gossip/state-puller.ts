@@ -20,6 +20,8 @@ export type PulledState = ReadonlyMap<
 
 export interface Pull {
   readonly limitMs: number;
+  /** How many members are asked at most. Default 30. */
+  readonly maxAsked?: number;
   readonly isWanted: (pair: KeyValuePair) => boolean;
   readonly isEnough: (states: readonly PulledState[]) => boolean;
 }
@@ -43,10 +45,11 @@ export class StatePuller {
   }
 
   /** Never rejects. */
-  async pull(memberlist: Memberlist, { limitMs, isWanted, isEnough }: Pull): Promise<Pulled> {
+  async pull(memberlist: Memberlist, pull: Pull): Promise<Pulled> {
+    const { limitMs, maxAsked = MAX_ASKED, isWanted, isEnough } = pull;
     const { timers, log } = this.#runtime;
     const members = this.#inOrder(memberlist);
-    const waiting = members.slice(0, MAX_ASKED);
+    const waiting = members.slice(0, maxAsked);
     const states: PulledState[] = [];
     const done = new Deferred<void>();
     using limit = timeoutSignal(this.#runtime, {

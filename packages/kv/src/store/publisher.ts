@@ -13,8 +13,8 @@ import type { Watchers } from './watchers.ts';
 export interface Publication {
   readonly change: Change;
   readonly before: Entry | undefined;
-  readonly via: Via | 'vector' | 'cas';
-  broadcast(): void;
+  /** `direct`: in a message whose sender does not count on a relay. K-83 */
+  readonly via: Via | 'direct' | 'vector' | 'cas';
 }
 
 export interface PublisherOptions extends OutboxOptions {
@@ -66,9 +66,8 @@ export class Publisher {
     const { mayRelay, isCarried } = this.#options;
     this.#store.watchers.changed(change.key);
     if (via !== 'cas' && mayRelay?.(change.key, change.entry.codecId) === false) return;
-    const broadcast = (): void =>
+    if (isCarried?.({ change, before, via }) !== true)
       this.broadcast(via === 'cas' ? 'local' : 'gossip', change, encoded);
-    if (isCarried?.({ change, before, via, broadcast }) !== true) broadcast();
   }
 
   broadcast(queue: QueueName, change: Change, encoded?: Uint8Array): void {

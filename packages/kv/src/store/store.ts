@@ -33,6 +33,8 @@ export interface ReceivedPair {
   readonly pair: KeyValuePair;
   readonly bytes: Uint8Array;
   readonly via: Via;
+  /** Whether its sender does not count on a relay. K-83 */
+  readonly isDirect?: boolean;
   /** IP that it came from. */
   readonly ip: string;
 }
@@ -271,23 +273,24 @@ export class KvStore {
       if (change.entry.deleted && stored?.deleted === false) {
         this.#options.onDeleted(pair.key, false);
       }
-      this.#publisher.publish(change, stored, received.via, encoded ?? encode(change));
+      const via = received.isDirect ? 'direct' : received.via;
+      this.#publisher.publish(change, stored, via, encoded ?? encode(change));
     }
     return result;
   }
 
   /**
-   * Raises the timestamps of the items that match a peer's heartbeats. Returns the ids of the other newer ones, or `undefined`
-   * if this member lacks the codec.
+   * Raises the timestamps of the items that match a peer's heartbeats. Returns the ids of the other newer ones, unless
+   * this member lacks the codec.
    */
   raise(
     key: string,
     heartbeats: readonly Heartbeat[],
     via: 'vector' | 'push_pull',
-  ): readonly number[] | undefined {
+  ): readonly number[] {
     const before = this.#entries.get(key);
     if (before === undefined)
-      return this.codecs.hasHeartbeats ? heartbeats.map(({ id }) => id) : undefined;
+      return this.codecs.hasHeartbeats ? heartbeats.map(({ id }) => id) : [];
     if (before.deleted) return [];
     const { codecId } = before;
     const codec = this.codecs.get(codecId).heartbeats;

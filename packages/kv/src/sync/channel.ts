@@ -1,4 +1,6 @@
 import type { GossipConfig, Member, Memberlist } from '@ml/gossip';
+import type { Logger } from '@ml/runtime';
+import type { Sender } from '@ml/transport';
 import { ProtobufReader, utf8Length } from '@ml/wire';
 
 /** What gossip adds to a message, apart from the label: its type, a checksum and encryption. */
@@ -6,39 +8,58 @@ const PACKET_OVERHEAD_BYTES = 48;
 /** A longer user message cannot share a packet, or be a datagram. */
 const MAX_PACKET_BYTES = 60_000;
 
+type Handler = (packet: Uint8Array, from: Sender) => void;
+
 export interface SyncChannelOptions {
+  readonly runtime: { readonly log: Logger };
   readonly gossip: GossipConfig;
   readonly transport: { readonly maxPacketBytes: number };
 }
 
 /** Sends and receives sync packets. The number of a packet's first protobuf field tells its kind. K-80 */
 export class SyncChannel {
-  /** The longest packet that {@link send} takes. */
+  /** A longer message takes a stream, which costs a connection. */
   readonly maxBytes: number;
   readonly #memberlist: () => Memberlist | undefined;
-  readonly #handlers = new Map<number, (packet: Uint8Array) => void>();
+  readonly #log: Logger;
+  readonly #handlers = new Map<number, Handler>();
 
-  constructor({ gossip, transport }: SyncChannelOptions, memberlist: () => Memberlist | undefined) {
+  constructor(
+    { gossip, transport, runtime }: SyncChannelOptions,
+    memberlist: () => Memberlist | undefined,
+  ) {
     const { maxPacketBytes = transport.maxPacketBytes, label } = gossip;
+    this.#log = runtime.log;
     this.#memberlist = memberlist;
     this.maxBytes =
       Math.min(maxPacketBytes, MAX_PACKET_BYTES) - PACKET_OVERHEAD_BYTES - utf8Length(label);
   }
 
   /** The handler gets whole packets, with their mark, and throws if one is malformed. */
-  handle(firstField: number, handler: (packet: Uint8Array) => void): void {
+  handle(firstField: number, handler: Handler): void {
     this.#handlers.set(firstField, handler);
   }
 
   /** Ignores the kinds that a later version has added. Throws if the packet is malformed. */
-  receive(packet: Uint8Array): void {
+  receive(packet: Uint8Array, from: Sender): void {
     const reader = new ProtobufReader(packet.subarray(1));
-    if (reader.next()) this.#handlers.get(reader.field)?.(packet);
+    if (reader.next()) this.#handlers.get(reader.field)?.(packet, from);
   }
 
-  /** The packet can be lost. Does nothing on a member that is not running. */
-  send(to: Member, packet: Uint8Array): void {
+  /** The message can be lost. Does nothing on a member that is not running. */
+  send(to: Member, message: Uint8Array): void {
     const memberlist = this.#memberlist();
-    if (memberlist?.closed.aborted === false) memberlist.sendBestEffort(to, packet);
+    if (memberlist?.closed.aborted !== false) return;
+    if (message.length <= this.maxBytes) memberlist.sendBestEffort(to, message);
+    else void this.stream(to, message);
+  }
+
+  /** As {@link send}, but always on a stream. Never rejects. */
+  async stream(to: Member, message: Uint8Array): Promise<void> {
+    try {
+      await this.#memberlist()?.sendReliable(to, message);
+    } catch (err) {
+      this.#log.debug({ member: to.name, err }, 'a sync message was not sent');
+    }
   }
 }

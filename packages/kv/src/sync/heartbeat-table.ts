@@ -4,16 +4,20 @@ import type { Heartbeat } from '../codecs/heartbeats.ts';
 const MAX_ROWS = 10_000;
 
 interface Row {
-  heartbeat: Heartbeat;
+  readonly heartbeat: Heartbeat;
   /** When it arrived, on the monotonic clock. */
-  at: number;
-  sends: number;
-  isOverdue: boolean;
+  readonly at: number;
+  /** The number of the last vector that had this heartbeat. */
+  seenIn: number;
 }
 
-/** The newest heartbeat of each running writer of one key. It needs no codec, so every member can forward vectors. */
+/**
+ * The newest heartbeat of each running writer of one key. It needs no codec, so every member can forward vectors. Each content
+ * of an item has a row of its own, or a high timestamp that matches no item would hide the real ones.
+ */
 export class HeartbeatTable {
   readonly #rows = new Map<number, Row>();
+  #vectors = 0;
 
   get isEmpty(): boolean {
     return this.#rows.size === 0;
@@ -23,42 +27,49 @@ export class HeartbeatTable {
     return this.#rows.size >= MAX_ROWS;
   }
 
+  /** Returns the heartbeats that are new, and keeps them if there is room. */
+  merge(vector: readonly Heartbeat[], now: number): readonly Heartbeat[] {
+    const seenIn = ++this.#vectors;
+    const news: Heartbeat[] = [];
+    for (const heartbeat of vector) {
+      const row = this.#rows.get(keyOf(heartbeat));
+      if (row === undefined || heartbeat.timestamp > row.heartbeat.timestamp) {
+        news.push(heartbeat);
+        if (row !== undefined || !this.isFull)
+          this.#rows.set(keyOf(heartbeat), { heartbeat, at: now, seenIn });
+      } else if (heartbeat.timestamp === row.heartbeat.timestamp) row.seenIn = seenIn;
+    }
+    return news;
+  }
+
   all(): readonly Heartbeat[] {
-    return Array.from(this.#rows.values(), ({ heartbeat }) => heartbeat);
+    return this.#where(() => true);
   }
 
-  /** Keeps those that are newer. Returns whether one has the timestamp of the known one, but other content. */
-  note(heartbeats: readonly Heartbeat[], now: number): boolean {
-    let hasTie = false;
-    for (const heartbeat of heartbeats) {
-      const known = this.#rows.get(heartbeat.id)?.heartbeat;
-      hasTie ||= known?.timestamp === heartbeat.timestamp && known.checksum !== heartbeat.checksum;
-      if (known === undefined ? this.isFull : heartbeat.timestamp <= known.timestamp) continue;
-      this.#rows.set(heartbeat.id, { heartbeat, at: now, sends: 0, isOverdue: false });
-    }
-    return hasTie;
+  arrivedAfter(time: number): readonly Heartbeat[] {
+    return this.#where(({ at }) => at > time);
   }
 
-  /** The next vector: those that arrived after `since`, and have been in fewer than `maxSends` vectors. */
-  take(since: number, maxSends: number): readonly Heartbeat[] {
-    const vector: Heartbeat[] = [];
-    for (const row of this.#rows.values())
-      if (row.at > since && row.sends++ < maxSends) vector.push(row.heartbeat);
-    return vector;
+  /** Those of {@link arrivedAfter} that the vector of the last {@link merge} lacked. */
+  lackedAfter(time: number): readonly Heartbeat[] {
+    return this.#where(({ at, seenIn }) => at > time && seenIn !== this.#vectors);
   }
 
-  /**
-   * Whether a writer has newly been silent since `since`. Its row stays for `keepMs` more, or a late vector would bring it
-   * back as news.
-   */
-  expire(since: number, keepMs: number): boolean {
-    let isAnyNew = false;
-    for (const row of this.#rows.values()) {
-      if (row.at >= since) continue;
-      isAnyNew ||= !row.isOverdue;
-      row.isOverdue = true;
-      if (row.at < since - keepMs) this.#rows.delete(row.heartbeat.id);
-    }
-    return isAnyNew;
+  hasArrivalBefore(time: number): boolean {
+    return this.#where(({ at }) => at < time).length > 0;
   }
+
+  forgetBefore(time: number): void {
+    for (const old of this.#where(({ at }) => at < time)) this.#rows.delete(keyOf(old));
+  }
+
+  #where(matches: (row: Row) => boolean): readonly Heartbeat[] {
+    const found: Heartbeat[] = [];
+    for (const row of this.#rows.values()) if (matches(row)) found.push(row.heartbeat);
+    return found;
+  }
+}
+
+function keyOf({ id, checksum }: Heartbeat): number {
+  return (Math.imul(id, 31) + checksum) | 0;
 }

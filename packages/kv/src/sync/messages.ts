@@ -6,10 +6,14 @@ import type { Heartbeat } from '../codecs/heartbeats.ts';
 const MARK = 0xff;
 /** The first field of a {@link VectorMessage}. */
 export const VECTOR_FIELD = 1;
+/** The first field of a pair that its receiver need not relay. */
+export const DIRECT_PAIR_FIELD = 2;
+/** Vectors carry no higher one. Near 2^53, adding 1 no longer gives a newer timestamp. */
+export const MAX_TIMESTAMP: number = 2 ** 51;
 const HEARTBEAT_BYTES = 8;
 /** Upper bounds of what a timestamp's group, and a message with one vector, take beside their content. */
 const GROUP_BYTES = 20;
-const HEADER_BYTES = 40;
+const HEADER_BYTES = 56;
 /** Of each kind of repeated field in one message: as many as a full state can have pairs. */
 const MAX_ITEMS = 100_000;
 export const NO_BYTES: Uint8Array = new Uint8Array(0);
@@ -20,14 +24,25 @@ export interface Vector {
   readonly heartbeats: readonly Heartbeat[];
 }
 
+/** Both ends are included. */
+interface IdRange {
+  readonly first: number;
+  readonly last: number;
+}
+
+export const ALL_IDS: IdRange = { first: -(2 ** 31), last: 2 ** 31 - 1 };
+
 /** A packet: a vector, or a request for the items that one has shown to be missing. */
 export interface VectorMessage extends Vector {
   /** The sender's name. */
   readonly from: string;
   readonly periodMs: number;
   readonly maxDelayMs: number;
-  /** For how much longer all members should broadcast heartbeats. */
-  readonly fallbackMs: number;
+  readonly isAnswer: boolean;
+  /** Whether the sender answers requests. */
+  readonly hasItems: boolean;
+  /** The ids that this packet speaks for. Each part of a split vector has its own, and can be answered by itself. */
+  readonly range: IdRange;
   /** Ids. A message that has any is a request. */
   readonly wanted: readonly number[];
 }
@@ -52,16 +67,19 @@ export function isSyncMessage(bytes: Uint8Array): boolean {
 
 /** One or more packets of at most `maxBytes`, unless that leaves no room for a heartbeat. */
 export function encodeVectorMessage(message: VectorMessage, maxBytes: number): Uint8Array[] {
-  const { key, from, heartbeats } = message;
+  const { key, from } = message;
   const roomBytes = maxBytes - HEADER_BYTES - utf8Length(key) - utf8Length(from);
-  return split(heartbeats, roomBytes).map((part) => {
+  return split(message, roomBytes).map(({ heartbeats, range }) => {
     const writer = markedWriter();
     writer
-      .message(VECTOR_FIELD, () => writeVector(writer, { key, heartbeats: part }))
+      .message(VECTOR_FIELD, () => writeVector(writer, { key, heartbeats }))
       .text(2, from)
       .int64(3, Math.round(message.periodMs))
       .int64(4, Math.round(message.maxDelayMs))
-      .int64(5, Math.round(message.fallbackMs));
+      .bool(7, message.isAnswer)
+      .bool(8, message.hasItems)
+      .int64(9, range.first - ALL_IDS.first)
+      .int64(10, ALL_IDS.last - range.last);
     for (const id of message.wanted) writer.int64(6, id >>> 0, true);
     return writer.finish();
   });
@@ -72,17 +90,32 @@ export function decodeVectorMessage(bytes: Uint8Array): VectorMessage {
   const reader = new ProtobufReader(bytes.subarray(1));
   const wanted: number[] = [];
   let vector: Vector = { key: '', heartbeats: [] };
-  let [from, periodMs, maxDelayMs, fallbackMs] = ['', 0, 0, 0];
+  let [from, periodMs, maxDelayMs, isAnswer, hasItems] = ['', 0, 0, false, false];
+  let { first, last } = ALL_IDS;
   while (reader.next()) {
     if (reader.field === VECTOR_FIELD) vector = reader.message(() => readVector(reader));
     else if (reader.field === 2) from = reader.text();
     else if (reader.field === 3) periodMs = reader.uint32();
     else if (reader.field === 4) maxDelayMs = reader.uint32();
-    else if (reader.field === 5) fallbackMs = reader.uint32();
     else if (reader.field === 6) append(wanted, reader.int32());
+    else if (reader.field === 7) isAnswer = reader.bool();
+    else if (reader.field === 8) hasItems = reader.bool();
+    else if (reader.field === 9) first = ALL_IDS.first + reader.uint32();
+    else if (reader.field === 10) last = ALL_IDS.last - reader.uint32();
     else reader.skip();
   }
-  return { from, periodMs, maxDelayMs, fallbackMs, wanted, ...vector };
+  const range = { first, last };
+  return { from, periodMs, maxDelayMs, isAnswer, hasItems, range, wanted, ...vector };
+}
+
+export function encodeDirectPair(pair: Uint8Array): Uint8Array {
+  return markedWriter().bytes(DIRECT_PAIR_FIELD, pair, true).finish();
+}
+
+/** @throws {WireError} */
+export function decodeDirectPair(bytes: Uint8Array): Uint8Array {
+  const reader = new ProtobufReader(bytes.subarray(1));
+  return reader.next() ? reader.bytes() : NO_BYTES;
 }
 
 export function encodeDigestMessage(message: Partial<DigestMessage>): Uint8Array {
@@ -123,21 +156,24 @@ export function markedWriter(): ProtobufWriter {
   return new ProtobufWriter().raw(Uint8Array.of(MARK));
 }
 
-function split(heartbeats: readonly Heartbeat[], roomBytes: number): (readonly Heartbeat[])[] {
-  if (heartbeats.length * (HEARTBEAT_BYTES + GROUP_BYTES) <= roomBytes) return [heartbeats];
-  let part: Heartbeat[] = [];
-  const parts = [part];
-  let usedBytes = 0;
-  for (const one of heartbeats.toSorted((a, b) => a.timestamp - b.timestamp)) {
-    usedBytes += HEARTBEAT_BYTES + (one.timestamp === part.at(-1)?.timestamp ? 0 : GROUP_BYTES);
-    if (usedBytes > roomBytes && part.length > 0) {
-      part = [];
-      parts.push(part);
-      usedBytes = HEARTBEAT_BYTES + GROUP_BYTES;
+type Part = Pick<VectorMessage, 'heartbeats' | 'range'>;
+
+function split(whole: Part, roomBytes: number): readonly Part[] {
+  if (whole.heartbeats.length * (HEARTBEAT_BYTES + GROUP_BYTES) <= roomBytes) return [whole];
+  const parts: Part[] = [];
+  let heartbeats: Heartbeat[] = [];
+  let timestamps = new Set<number>();
+  let { first } = whole.range;
+  for (const one of whole.heartbeats.toSorted((a, b) => a.id - b.id)) {
+    timestamps.add(one.timestamp);
+    const bytes = (heartbeats.length + 1) * HEARTBEAT_BYTES + timestamps.size * GROUP_BYTES;
+    if (bytes > roomBytes && heartbeats.length > 0) {
+      parts.push({ heartbeats, range: { first, last: one.id - 1 } });
+      [heartbeats, timestamps, first] = [[], new Set([one.timestamp]), one.id];
     }
-    part.push(one);
+    heartbeats.push(one);
   }
-  return parts;
+  return [...parts, { heartbeats, range: { first, last: whole.range.last } }];
 }
 
 /** A ring has few distinct timestamps. Each is written once, followed by the ids and checksums of its heartbeats. */
@@ -168,7 +204,7 @@ function readVector(reader: ProtobufReader): Vector {
   while (reader.next()) {
     if (reader.field === 1) key = reader.text();
     else if (reader.field === 2) timestamp = reader.int64();
-    else if (reader.field === 3) {
+    else if (reader.field === 3 && timestamp <= MAX_TIMESTAMP) {
       const { buffer, byteOffset, length } = reader.bytes();
       if (length % HEARTBEAT_BYTES !== 0)
         throw new WireError('bad_length', 'a vector ends within a heartbeat');

@@ -2,185 +2,170 @@ import type { Member } from '@ml/gossip';
 import type { Runtime } from '@ml/runtime';
 import type { Heartbeat, HeartbeatWriter } from '../codecs/heartbeats.ts';
 import { HeartbeatTable } from './heartbeat-table.ts';
-import type { VectorMessage } from './messages.ts';
+import { ALL_IDS, type VectorMessage } from './messages.ts';
 
 /** With a shorter delay, vectors would take more packets than broadcasts. */
 export const MIN_DELAY_MS = 1000;
-export const MAX_DELAY_MS = 2000;
-/** The fallback outlasts its cause by this many delays. */
-const FALLBACK_DELAYS = 5;
+const MAX_DELAY_MS = 2000;
+/** Limits for how long one message can keep a gossiper running. */
+const MAX_PERIOD_MS = 600_000;
 /** After this many delays a heartbeat is no longer forwarded. An observer must send nothing old. K-65 */
 const FORWARD_DELAYS = 1.5;
+/** A heartbeat is remembered for a period and this many delays, so that a late copy does not count as news. */
+const REMEMBER_DELAYS = 6;
+/** Peers in one round. */
+const MAX_FAN_OUT = 16;
 /** Items in one request. */
-export const MAX_WANTED = 32;
+export const MAX_WANTED = 64;
+const REQUEST_INTERVAL_MS = 300;
 
 type Pace = Pick<HeartbeatWriter, 'periodMs' | 'maxDelayMs'>;
+export type Outgoing = Omit<VectorMessage, 'key' | 'from' | 'hasItems'>;
 
 /** What the gossiper of one key needs of its member. */
 export interface VectorContext {
   readonly runtime: Runtime;
-  route(): readonly Member[];
-  memberCount(): number;
-  isCalm(): boolean;
-  send(to: Member, message: Omit<VectorMessage, 'key' | 'from'>): void;
-  /** Sends the queued broadcasts to many members at once. G-82 */
-  flush(): void;
+  /** In a random order. */
+  peers(): readonly Member[];
+  send(to: Member, message: Outgoing): void;
+  /** Applies heartbeats to the stored value, and returns the ids of the items that it lacks for that. */
+  raise(heartbeats: readonly Heartbeat[]): readonly number[];
   /** Called when nobody writes heartbeats any more. */
   onIdle(): void;
 }
 
 /**
- * Sends the heartbeat vectors of one key, and decides when to fall back on broadcasts. A vector has a single receiver, so
- * vectors suffice only while all members and links work. The fallback spreads with them: the member that sees a fault is
- * seldom the one whose heartbeats it holds up. K-81
+ * Spreads the heartbeats of one key by push-pull gossip. In each round it sends its recent ones to the next peer, which
+ * answers with those that they lack. The fan-out follows the share of peers that answer, so that one exchange succeeds in a
+ * round however many members have failed, and the survivors get no more work than before. K-81
  */
 export class VectorGossiper implements Disposable {
   readonly table: HeartbeatTable = new HeartbeatTable();
   readonly #context: VectorContext;
-  /** Where in each time slot this member sends. Not at its end, so that the vector arrives before the next. */
-  readonly #phase: number;
   #pace: Pace;
   #writer: HeartbeatWriter | undefined;
   #writtenAt = Number.NEGATIVE_INFINITY;
-  /** Broadcasts the last own heartbeat, if only vectors have carried it. */
-  #broadcastOwn: (() => void) | undefined;
-  #fallbackUntil = Number.NEGATIVE_INFINITY;
-  #askedAt = Number.NEGATIVE_INFINITY;
-  #timer: Disposable | undefined;
+  #turn = 0;
+  #fanOut = 1;
+  /** Answers since the last round, to whichever round: a slow network is no reason to send more. */
+  #answers = 1;
+  /** The last sender that can supply items. Most senders may be observers, or lack the codec. */
+  #supplier: Member | undefined;
+  #lacksItems: boolean = false;
+  #requestedAt = Number.NEGATIVE_INFINITY;
+  #timer: Disposable;
 
   constructor(context: VectorContext, pace: Pace) {
+    const { timers, random } = context.runtime;
     this.#context = context;
     this.#pace = bounded(pace);
-    this.#phase = context.runtime.random.int(800) / 1000;
-    this.#schedule();
+    this.#timer = timers.after(random.int(this.#roundMs), () => this.#round());
   }
 
-  /** Whether heartbeats need no broadcast now. */
-  get isQuiet(): boolean {
-    return this.#now >= this.#fallbackUntil && this.#context.route().length > 0;
+  /** Whether this member writes heartbeats that vectors are to carry. */
+  get hasWriter(): boolean {
+    return this.#writer !== undefined;
   }
 
   setWriter(writer: HeartbeatWriter): void {
     this.#writer = writer;
-    this.#writtenAt = this.#now;
     this.#pace = bounded(writer);
-    this.fallBack('a new instance');
   }
 
-  /**
-   * Takes a write of this member, and returns whether vectors alone carry it.
-   * @param broadcast sends it after all. Absent if it is more than a heartbeat.
-   */
-  onWrite(broadcast: (() => void) | undefined): boolean {
-    this.#writtenAt = this.#now;
-    this.#broadcastOwn = this.#writer !== undefined && this.isQuiet ? broadcast : undefined;
-    return this.#broadcastOwn !== undefined;
+  /** Takes heartbeats that have reached the store by another way than a vector. */
+  onStored(heartbeats: readonly Heartbeat[], { isOwn }: { readonly isOwn: boolean }): void {
+    if (isOwn) this.#writtenAt = this.#now;
+    this.table.merge(heartbeats, this.#now);
   }
 
-  onVector(message: VectorMessage): void {
+  /** @param sender undefined if this member has not heard of it yet */
+  onVector(message: VectorMessage, sender: Member | undefined): void {
+    const { range } = message;
     if (this.#writer === undefined) this.#pace = bounded(message);
-    // Two processes that write one item in step find each other only by their whole entries. R-51
-    if (this.table.note(message.heartbeats, this.#now)) this.fallBack('an item has two writers');
-    if (message.fallbackMs > 0)
-      this.fallBack('a peer asks for it', Math.min(message.fallbackMs, this.#fallbackMs));
+    if (message.hasItems) this.#supplier = sender ?? this.#supplier;
+    const news = this.table.merge(message.heartbeats, this.#now);
+    // The packets of a split vector count as one exchange.
+    const isFirstPart = range.first === ALL_IDS.first;
+    if (message.isAnswer) this.#answers += Number(isFirstPart);
+    else if (sender !== undefined) {
+      const heartbeats = this.table
+        .lackedAfter(this.#recentSince)
+        .filter(({ id }) => id >= range.first && id <= range.last);
+      if (isFirstPart || heartbeats.length > 0)
+        this.#send(sender, { heartbeats, range, isAnswer: true });
+    }
+    this.#apply(this.#lacksItems ? this.table.arrivedAfter(this.#recentSince) : news);
   }
 
-  /** Asks the sender of a vector for items, at most twice in a delay. */
-  ask(sender: Member | undefined, ids: readonly number[]): void {
-    const delays = (this.#now - this.#askedAt) / this.#pace.maxDelayMs;
-    if (delays < 1 / 2) return;
-    this.#askedAt = this.#now;
-    // Observers and members without the codec do not answer, and they may be all that send to us.
-    if (delays < FALLBACK_DELAYS) this.fallBack('items stay missing');
-    if (sender !== undefined) this.#send(sender, [], 0, ids.slice(0, MAX_WANTED));
-  }
-
-  fallBack(reason: string, forMs: number = this.#fallbackMs): void {
-    const now = this.#now;
-    if (now >= this.#fallbackUntil)
-      this.#context.runtime.log.debug({ reason }, 'heartbeats are broadcast for a while');
-    this.#fallbackUntil = Math.max(this.#fallbackUntil, now + forMs);
-    // After a pause, the heartbeat may be older than a tombstone that has expired since.
-    if (now - this.#writtenAt <= this.#pace.periodMs) this.#broadcastOwn?.();
-    this.#broadcastOwn = undefined;
+  /** Sends a member all heartbeats, without asking for its own. */
+  update(member: Member): void {
+    this.#send(member, { heartbeats: this.table.all(), isAnswer: true });
   }
 
   [Symbol.dispose](): void {
-    this.#timer?.[Symbol.dispose]();
+    this.#timer[Symbol.dispose]();
   }
 
   get #now(): number {
     return this.#context.runtime.clock.now();
   }
 
-  get #fallbackMs(): number {
-    return FALLBACK_DELAYS * this.#pace.maxDelayMs;
+  get #recentSince(): number {
+    return this.#now - FORWARD_DELAYS * this.#pace.maxDelayMs;
   }
 
-  /**
-   * A heartbeat waits for up to one slot, and then needs one for each member of the route. Among three members its author
-   * reaches both others itself, so that two slots and a margin are enough.
-   */
-  get #slotMs(): number {
-    const slots = this.#context.memberCount() === 3 ? 2.2 : this.#context.route().length + 1;
-    return this.#pace.maxDelayMs / slots;
+  /** Push-pull gossip reaches n members in about log₂ n rounds. Small clusters get a little more than that. */
+  get #roundMs(): number {
+    return Math.ceil(this.#pace.maxDelayMs / Math.log2(this.#context.peers().length + 3));
   }
 
-  /** Slots follow the wall clock, so that all members use the same distance at a time. Wrong clocks only add some delay. */
-  #schedule(): void {
-    const { clock, timers } = this.#context.runtime;
-    const slotMs = this.#slotMs;
-    const position = clock.unixMs() / slotMs - this.#phase;
-    // A timer can fire a little early.
-    const slot = Math.floor(position + 0.1) + 1;
-    this.#timer = timers.after(Math.ceil((slot - position) * slotMs), () => this.#round(slot));
-  }
-
-  #round(slot: number): void {
-    if (this.#writer?.hasEnded()) this.#writer = undefined;
+  #round(): void {
+    const { periodMs, maxDelayMs } = this.#pace;
+    const periodAgo = this.#now - periodMs;
+    // An instance that is leaving goes on writing heartbeats while it drains.
+    if (this.#writtenAt < periodAgo - maxDelayMs && this.#writer?.hasEnded())
+      this.#writer = undefined;
+    this.table.forgetBefore(periodAgo - REMEMBER_DELAYS * maxDelayMs);
     if (this.#writer === undefined && this.table.isEmpty) {
       this.#context.onIdle();
       return;
     }
-    this.#schedule();
-    const fault = this.#fault();
-    if (fault !== undefined) {
-      const hasHeldBack = this.#broadcastOwn !== undefined;
-      this.fallBack(fault);
-      // Finding the fault has used up part of the timeout, and after a mass loss a few random targets may all be gone.
-      if (hasHeldBack) this.#context.flush();
-    }
-    const route = this.#context.route();
-    const to = route.at(slot % route.length);
-    if (to === undefined) return;
-    const now = this.#now;
-    const heartbeats = this.table.take(now - FORWARD_DELAYS * this.#pace.maxDelayMs, route.length);
-    // Each hop takes off a slot, or the time in transit would keep the fallback going round for ever.
-    const fallbackMs = Math.max(0, this.#fallbackUntil - now - this.#slotMs);
-    if (heartbeats.length > 0 || fallbackMs > 0) this.#send(to, heartbeats, fallbackMs, []);
+    this.#timer = this.#context.runtime.timers.after(this.#roundMs, () => this.#round());
+    const heartbeats = this.table.arrivedAfter(this.#recentSince);
+    // An empty vector fetches a heartbeat that is due. Pushing alone would take twice as long to reach everybody.
+    if (heartbeats.length === 0 && !this.table.hasArrivalBefore(periodAgo + maxDelayMs / 2)) return;
+    for (const peer of this.#nextPeers()) this.#send(peer, { heartbeats });
   }
 
-  #fault(): string | undefined {
-    const dueSince = this.#now - this.#pace.periodMs - this.#pace.maxDelayMs;
-    // The only sign of a fault that is elsewhere, or that UDP does not report.
-    // Event-loop lag counts only here too: broadcasts add to it, so a fallback on lag alone would sustain itself.
-    if (this.table.expire(dueSince, this.#fallbackMs)) return 'a heartbeat is overdue';
-    if (this.table.isFull) return 'too many instances';
-    // It may be timing the heartbeats of another process with its id, and would take a delay for that one's end. R-51
-    if (this.#writer !== undefined && this.#writtenAt < dueSince) return 'an instance waits';
-    return this.#context.isCalm() ? undefined : 'a member or a link fails';
+  #nextPeers(): readonly Member[] {
+    const peers = this.#context.peers();
+    if (peers.length === 0) return peers;
+    const perAnswer = this.#answers === 0 ? 2 * this.#fanOut : this.#fanOut / this.#answers;
+    this.#fanOut = Math.min(Math.ceil(perAnswer), MAX_FAN_OUT, peers.length);
+    this.#answers = 0;
+    return Array.from({ length: this.#fanOut }, () => peers[this.#turn++ % peers.length] as Member);
   }
 
-  #send(
-    to: Member,
-    heartbeats: readonly Heartbeat[],
-    fallbackMs: number,
-    wanted: readonly number[],
-  ): void {
-    this.#context.send(to, { heartbeats, fallbackMs, wanted, ...this.#pace });
+  #apply(heartbeats: readonly Heartbeat[]): void {
+    const missing = heartbeats.length === 0 ? [] : this.#context.raise(heartbeats);
+    this.#lacksItems = missing.length > 0;
+    if (!this.#lacksItems || this.#supplier === undefined) return;
+    if (this.#now < this.#requestedAt + REQUEST_INTERVAL_MS) return;
+    this.#requestedAt = this.#now;
+    // Items that nobody can supply must not crowd out the others.
+    const wanted = this.#context.runtime.random.shuffle(missing).slice(0, MAX_WANTED);
+    this.#send(this.#supplier, { wanted });
+  }
+
+  #send(to: Member, fields: Partial<Outgoing>): void {
+    const { heartbeats = [], wanted = [], range = ALL_IDS, isAnswer = false } = fields;
+    this.#context.send(to, { heartbeats, wanted, range, isAnswer, ...this.#pace });
   }
 }
 
 function bounded({ periodMs, maxDelayMs }: Pace): Pace {
-  return { periodMs, maxDelayMs: Math.min(Math.max(maxDelayMs, MIN_DELAY_MS), MAX_DELAY_MS) };
+  return {
+    periodMs: Math.min(periodMs, MAX_PERIOD_MS),
+    maxDelayMs: Math.min(Math.max(maxDelayMs, MIN_DELAY_MS), MAX_DELAY_MS),
+  };
 }

@@ -1,30 +1,34 @@
 import type { GossipConfig, Member, MemberEvent } from '@ml/gossip';
 import type { Runtime } from '@ml/runtime';
 import type { HeartbeatWriter } from '../codecs/heartbeats.ts';
+import type { Change, Entry } from '../store/entries.ts';
 import { checkKey } from '../store/key.ts';
 import type { Publication } from '../store/publisher.ts';
+import { Announcer } from './announcer.ts';
 import type { SyncChannel } from './channel.ts';
 import {
   decodeVectorMessage,
+  encodeDirectPair,
   encodeVectorMessage,
+  MAX_TIMESTAMP,
   VECTOR_FIELD,
   type VectorMessage,
 } from './messages.ts';
 import type { SyncParts } from './parts.ts';
+import { SyncPeers } from './peers.ts';
 import { understandsSync } from './protocol.ts';
 import {
-  MAX_DELAY_MS,
   MAX_WANTED,
   MIN_DELAY_MS,
+  type Outgoing,
   type VectorContext,
   VectorGossiper,
 } from './vector-gossiper.ts';
-import { vectorRoute } from './vector-route.ts';
 
 /** Keys with vectors. The heartbeats of further ones are broadcast. */
 const MAX_KEYS = 64;
-/** Answers to requests that are being sent at one time. */
-const MAX_ANSWERS = 8;
+/** Requests for items that are being answered at one time. */
+const MAX_SUPPLYING = 8;
 
 export interface VectorsOptions {
   readonly runtime: Runtime;
@@ -32,84 +36,54 @@ export interface VectorsOptions {
   readonly handOverUnknownCodecs: boolean;
 }
 
-/** Connects the heartbeat vectors of all keys with the store and the other members. K-81 */
+/** Connects the heartbeat vectors of all keys with the store, and decides which changes still need a broadcast. K-81, K-83 */
 export class Vectors implements Disposable {
   readonly #options: VectorsOptions;
   readonly #parts: SyncParts;
-  readonly #gossipers = new Map<string, VectorGossiper>();
   readonly #channel: SyncChannel;
-  #route: readonly Member[] = [];
-  #routeUntil = Number.NEGATIVE_INFINITY;
-  #answers = 0;
+  readonly #peers: SyncPeers;
+  readonly #announcer: Announcer;
+  readonly #gossipers = new Map<string, VectorGossiper>();
+  #supplying = 0;
+  #hasWarned: boolean = false;
   #isClosed: boolean = false;
 
   constructor(options: VectorsOptions, parts: SyncParts, channel: SyncChannel) {
     this.#options = options;
     this.#parts = parts;
     this.#channel = channel;
-    channel.handle(VECTOR_FIELD, (packet) => this.#onMessage(packet));
+    this.#peers = new SyncPeers(options.runtime, parts.memberlist);
+    this.#announcer = new Announcer(options.runtime.clock, this.#peers, channel);
+    channel.handle(VECTOR_FIELD, (packet) => this.#onMessage(decodeVectorMessage(packet)));
   }
 
-  /** From now on, vectors carry this member's heartbeats under the key while the cluster is calm. */
+  /** The name of a member for whose sake this one broadcasts its heartbeats. */
+  get broadcastsFor(): string | undefined {
+    const isWriter = [...this.#gossipers.values()].some(({ hasWriter }) => hasWriter);
+    return isWriter ? this.#peers.incapable?.name : undefined;
+  }
+
+  /** From now on, vectors carry this member's heartbeats under the key. */
   addWriter(key: string, writer: HeartbeatWriter): void {
-    // The route ignores zones, between which only bridges may gossip. G-60
-    if (this.#options.gossip.zoneRouting !== undefined) return;
-    if (writer.periodMs > 0 && writer.maxDelayMs >= MIN_DELAY_MS)
+    if (!this.#hasZones && writer.periodMs > 0 && writer.maxDelayMs >= MIN_DELAY_MS)
       this.#gossiperOf(key, writer)?.setWriter(writer);
   }
 
-  /** Takes note of a change of the store. Returns whether vectors carry all of it, so that it needs no broadcast. */
-  carries({ change, before, via, broadcast }: Publication): boolean {
-    const { store } = this.#parts;
-    const { key, entry, value, items } = change;
-    const gossiper = this.#gossipers.get(key);
-    const codec = gossiper && store.codecs.get(entry.codecId).heartbeats;
-    if (gossiper === undefined || codec === undefined || this.#peers().length === 0) return false;
-    if (via === 'vector') return gossiper.isQuiet;
-    const heartbeats = codec.of(value);
-    gossiper.table.note(heartbeats, this.#options.runtime.clock.now());
-    // The codec may be new here, and the value a copy that is older than the vectors.
-    if (before === undefined) store.raise(key, gossiper.table.all(), 'vector');
-    // Its author has chosen a broadcast, which must reach everybody.
-    if (via === 'gossip') return false;
-    const isCarried =
-      before !== undefined &&
-      !entry.deleted &&
-      heartbeats.length === items.length &&
-      codec.raise(before.value, heartbeats).missing.length === 0;
-    const resend = (): void => {
-      if (!store.outbox.isLeaving) broadcast();
-    };
-    if (via === 'cas') return gossiper.onWrite(isCarried ? resend : undefined);
-    return isCarried && gossiper.isQuiet;
+  /** Passes on a change of the store, as far as sync packets can. Returns whether it then needs no broadcast. */
+  carry(publication: Publication): boolean {
+    return this.#carryToCapable(publication) && this.#peers.areAllCapable;
   }
 
-  /** @throws {WireError | InvalidKeyError} */
-  #onMessage(bytes: Uint8Array): void {
+  onEvent(event: MemberEvent): void {
+    this.#peers.invalidate();
+    if (event.type !== 'joined') return;
     const { store, memberlist } = this.#parts;
-    const message = decodeVectorMessage(bytes);
-    const { key, from, heartbeats } = message;
-    checkKey(key);
-    if (message.wanted.length > 0) {
-      void this.#answer(message);
-      return;
-    }
-    const gossiper =
-      heartbeats.length > 0 ? this.#gossiperOf(key, message) : this.#gossipers.get(key);
-    gossiper?.onVector(message);
-    const missing = store.raise(key, heartbeats, 'vector');
-    if (missing === undefined) {
-      // The copies that it hands to joining members would have old heartbeats. K-24
-      if (this.#options.handOverUnknownCodecs) gossiper?.fallBack('a member keeps copies');
-    } else if (missing.length > 0) gossiper?.ask(memberlist()?.member(from), missing);
-  }
-
-  /** Until all members have heard of a change among them, their routes do not fit together. */
-  onEvent({ type }: MemberEvent): void {
-    if (type === 'updated') return;
-    this.#route = [];
-    this.#routeUntil = Number.NEGATIVE_INFINITY;
-    for (const gossiper of this.#gossipers.values()) gossiper.fallBack('the members have changed');
+    const self = memberlist()?.self;
+    if (!(self && understandsSync(self) && understandsSync(event.member))) return;
+    this.#announcer.repeatFor(event.member);
+    // Vectors do not raise the heartbeats in the undecoded copies that it may have got from this member. K-24
+    for (const [key, gossiper] of this.#options.handOverUnknownCodecs ? this.#gossipers : [])
+      if (store.get(key) === undefined) gossiper.update(event.member);
   }
 
   [Symbol.dispose](): void {
@@ -118,36 +92,81 @@ export class Vectors implements Disposable {
     this.#gossipers.clear();
   }
 
-  /** The route. Empty if any member does not understand vectors. */
-  #peers(): readonly Member[] {
-    const memberlist = this.#parts.memberlist();
-    if (memberlist === undefined) return [];
-    const now = this.#options.runtime.clock.now();
-    // A member that restarts under its name can come back as another release, and that causes no event.
-    if (now >= this.#routeUntil) {
-      const members = memberlist.members();
-      if (!members.every(understandsSync)) this.#route = [];
-      else if (this.#route.length === 0) this.#route = vectorRoute(members, memberlist.self);
-      this.#routeUntil = now + MAX_DELAY_MS;
+  /** Sync packets ignore zones, between which only bridges may gossip. G-60 */
+  get #hasZones(): boolean {
+    return this.#options.gossip.zoneRouting !== undefined;
+  }
+
+  #carryToCapable({ change, before, via }: Publication): boolean {
+    if (via === 'vector') return true;
+    const { store } = this.#parts;
+    const { key, entry, value, items } = change;
+    const codec = store.codecs.get(entry.codecId).heartbeats;
+    if (codec === undefined || entry.deleted || this.#hasZones) return via === 'direct';
+    const gossiper = this.#gossipers.get(key);
+    // Its author has chosen a broadcast, which must reach everybody.
+    if (via === 'gossip' && gossiper === undefined) return false;
+    // The codec may be new here, and the value a copy that is older than the vectors.
+    if (before === undefined && gossiper) store.raise(key, gossiper.table.all(), 'vector');
+    // The first copy of a ring is news only to this member.
+    if (before === undefined && via === 'push_pull') return true;
+    const heartbeats = codec.of(value).filter(({ timestamp }) => timestamp <= MAX_TIMESTAMP);
+    gossiper?.onStored(heartbeats, { isOwn: via === 'cas' });
+    // Vectors list no tombstones, so a member that missed one would not notice.
+    const isListed = heartbeats.length === items.length && gossiper?.table.isFull !== true;
+    if (via === 'gossip' || via === 'direct') return via === 'direct' && isListed;
+    const isHeartbeat =
+      isListed &&
+      before !== undefined &&
+      codec.raise(before.value, heartbeats).missing.length === 0;
+    if (via === 'push_pull') return gossiper ? isListed : isHeartbeat && !store.isWrittenHere(key);
+    this.#warnOfBroadcasts();
+    const isInVectors = isListed && gossiper?.hasWriter === true;
+    return (isHeartbeat || this.#announce(change, isInVectors)) && isInVectors;
+  }
+
+  /** Unless vectors would repair its loss, the change goes as a plain pair, which its receivers relay. */
+  #announce({ key, entry, value }: Change, isInVectors: boolean): boolean {
+    const { store } = this.#parts;
+    const pair = store.outbox.isLeaving ? undefined : store.encode(key, entry, value);
+    if (pair === undefined) return false;
+    return this.#announcer.announce(isInVectors ? encodeDirectPair(pair) : pair);
+  }
+
+  #warnOfBroadcasts(): void {
+    const member = this.broadcastsFor;
+    if (member !== undefined && !this.#hasWarned)
+      this.#options.runtime.log.warn(
+        { member },
+        'heartbeats are broadcast, which takes much more traffic, because a member is a Go program, is an older release or has sync messages turned off',
+      );
+    this.#hasWarned = member !== undefined;
+  }
+
+  /** @throws {InvalidKeyError} */
+  #onMessage(message: VectorMessage): void {
+    const { store, memberlist } = this.#parts;
+    const { key, heartbeats, wanted } = message;
+    checkKey(key);
+    const member = memberlist()?.member(message.from);
+    const sender = member && understandsSync(member) ? member : undefined;
+    if (wanted.length > 0) {
+      if (sender !== undefined) this.#supply(sender, message);
+      return;
     }
-    return this.#route;
+    const gossiper = this.#gossiperOf(key, message);
+    if (gossiper === undefined) store.raise(key, heartbeats, 'vector');
+    else gossiper.onVector(message, sender);
   }
 
   #gossiperOf(key: string, pace: HeartbeatWriter | VectorMessage): VectorGossiper | undefined {
     const known = this.#gossipers.get(key);
     if (known !== undefined || this.#isClosed || this.#gossipers.size >= MAX_KEYS) return known;
-    const { memberlist } = this.#parts;
     const context: VectorContext = {
       runtime: this.#options.runtime,
-      route: () => this.#peers(),
-      memberCount: () => memberlist()?.memberCount ?? 1,
-      isCalm: () => this.#peers().length > 0 && memberlist()?.isCalm?.(this.#route) === true,
-      send: (to, fields) => {
-        const message = { key, from: memberlist()?.self.name ?? '', ...fields };
-        for (const bytes of encodeVectorMessage(message, this.#channel.maxBytes))
-          this.#channel.send(to, bytes);
-      },
-      flush: () => memberlist()?.wakeGossip({ toAll: true }),
+      peers: () => this.#peers.capable,
+      send: (to, fields) => this.#send(to, key, fields),
+      raise: (heartbeats) => this.#parts.store.raise(key, heartbeats, 'vector'),
       onIdle: () => this.#gossipers.delete(key),
     };
     const gossiper = new VectorGossiper(context, pace);
@@ -155,22 +174,31 @@ export class Vectors implements Disposable {
     return gossiper;
   }
 
-  /** Sends the wanted items as an ordinary change, on a stream, since they may fit in no packet. Never rejects. */
-  async #answer({ key, from, wanted }: VectorMessage): Promise<void> {
-    const { store, memberlist, observer } = this.#parts;
-    const [entry, to] = [store.get(key), memberlist()?.member(from)];
-    if (entry === undefined || to === undefined || this.#answers >= MAX_ANSWERS) return;
-    if (observer()?.observes(key, entry.codecId)) return;
-    this.#answers += 1;
-    try {
-      const ids = new Set(wanted.slice(0, MAX_WANTED));
-      const items = store.codecs.get(entry.codecId).heartbeats?.select(entry.value, ids);
-      const pair = items && store.encode(key, entry, items);
-      if (pair !== undefined) await memberlist()?.sendReliable(to, pair);
-    } catch (err) {
-      this.#options.runtime.log.debug({ member: from, err }, 'requested items were not sent');
-    } finally {
-      this.#answers -= 1;
-    }
+  #send(to: Member, key: string, fields: Outgoing): void {
+    const from = this.#parts.memberlist()?.self.name ?? '';
+    const message = { key, from, hasItems: this.#suppliable(key) !== undefined, ...fields };
+    for (const packet of encodeVectorMessage(message, this.#channel.maxBytes))
+      this.#channel.send(to, packet);
+  }
+
+  /** The entry whose items others may ask for. An observer sends nothing from memory. K-65 */
+  #suppliable(key: string): Entry | undefined {
+    const { store, observer } = this.#parts;
+    const entry = store.get(key);
+    if (entry === undefined || observer()?.observes(key, entry.codecId)) return undefined;
+    return store.codecs.get(entry.codecId).heartbeats && entry;
+  }
+
+  #supply(to: Member, { key, wanted }: VectorMessage): void {
+    const { store } = this.#parts;
+    const entry = this.#suppliable(key);
+    if (entry === undefined || this.#supplying >= MAX_SUPPLYING) return;
+    const ids = new Set(wanted.slice(0, MAX_WANTED));
+    const items = store.codecs.get(entry.codecId).heartbeats?.select(entry.value, ids);
+    const pair = items?.mergeContent().length ? store.encode(key, entry, items) : undefined;
+    if (pair === undefined) return;
+    this.#supplying += 1;
+    // The items may be missing because packets of their size do not get through.
+    void this.#channel.stream(to, encodeDirectPair(pair)).then(() => this.#supplying--);
   }
 }

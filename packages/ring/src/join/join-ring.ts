@@ -77,6 +77,7 @@ export async function joinRing(
     paceOf(options, key, config),
   );
   if (options.mode === 'observer') return new FollowedRing(ring, kv);
+  let hasEnded = (): boolean => false;
   try {
     const { instance, lifecycler: kind = 'basic', tokensStore, flush, flushTimeoutMs } = options;
     const identity = { ...kv.identity, zone: '', ...withoutUndefined(instance ?? {}) };
@@ -110,14 +111,16 @@ export async function joinRing(
         isWarmingUp: () => warmUp.waitingFor !== undefined,
       }),
     };
-    const lifecycler = await register({ ...member, config }, kind, strategy);
+    // Before the first write, which then needs no broadcast. K-83
     if (options.heartbeats !== 'broadcast') {
       kv.useVectors?.(key, {
         periodMs: config.heartbeatPeriodMs,
-        maxDelayMs: vectorDelayMs(config),
-        hasEnded: () => lifecycler.entry.state === 'LEAVING',
+        maxDelayMs: vectorDelayMs(name, config, runtime.log),
+        hasEnded: () => hasEnded(),
       });
     }
+    const lifecycler = await register({ ...member, config }, kind, strategy);
+    hasEnded = () => lifecycler.entry.state === 'LEAVING';
     const joined = new FollowedRing(ring, kv, {
       lifecycler,
       warmUp,
@@ -127,6 +130,7 @@ export async function joinRing(
     void guard?.watch((reason) => joined.leaveBecause(reason));
     return joined;
   } catch (error) {
+    hasEnded = () => true;
     await ring.close();
     throw error;
   }

@@ -1,14 +1,38 @@
+import type { Logger } from '@ml/runtime';
 import type { FreshnessOptions } from '../lookup/freshness.ts';
 import { HEARTBEAT_RESOLUTION_MS } from './contradictions.ts';
 import type { LifecyclerConfig } from './types.ts';
 
+/** A store broadcasts heartbeats that must arrive sooner. */
+const MIN_DELAY_MS = 1000;
+
 /**
- * How long a heartbeat may take to reach all members in vectors. The timeout must have room for a delayed heartbeat, for the
- * loss of the next, and for noticing that. And a delay must not look like a clock that is behind. R-38, K-81
+ * How long a heartbeat may take to reach all members in vectors. The timeout must have room for a period and twice that
+ * delay, as a fault slows vectors down until their fan-out has grown. And a delay must not look like a clock that is behind.
+ * Warns if the settings leave too little. R-38, K-81
  */
-export function vectorDelayMs(config: FreshnessOptions & LifecyclerConfig): number {
+export function vectorDelayMs(
+  ring: string,
+  config: FreshnessOptions & LifecyclerConfig,
+  log: Pick<Logger, 'warn'>,
+): number {
   const { heartbeatPeriodMs, maxHeartbeatBehindMs = Number.POSITIVE_INFINITY } = config;
-  const timeoutMs = config.heartbeatTimeoutMs || Number.POSITIVE_INFINITY;
-  const spareMs = timeoutMs - 2 * heartbeatPeriodMs - HEARTBEAT_RESOLUTION_MS;
-  return Math.min(spareMs / 2, maxHeartbeatBehindMs - HEARTBEAT_RESOLUTION_MS);
+  const undelayedAgeMs = heartbeatPeriodMs + HEARTBEAT_RESOLUTION_MS;
+  const byTimeoutMs =
+    ((config.heartbeatTimeoutMs || Number.POSITIVE_INFINITY) - undelayedAgeMs) / 2;
+  const byClocksMs = maxHeartbeatBehindMs - HEARTBEAT_RESOLUTION_MS;
+  const delayMs = Math.min(byTimeoutMs, byClocksMs);
+  if (heartbeatPeriodMs > 0 && delayMs < MIN_DELAY_MS) {
+    const needed = {
+      ...(byTimeoutMs < MIN_DELAY_MS && { heartbeatTimeoutMs: undelayedAgeMs + 2 * MIN_DELAY_MS }),
+      ...(byClocksMs < MIN_DELAY_MS && {
+        maxHeartbeatBehindMs: HEARTBEAT_RESOLUTION_MS + MIN_DELAY_MS,
+      }),
+    };
+    log.warn(
+      { ring, ...needed },
+      "heartbeats are broadcast, which takes much more traffic: raise the named setting to at least this value, or choose heartbeats: 'broadcast'",
+    );
+  }
+  return delayMs;
 }

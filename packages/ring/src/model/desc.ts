@@ -4,6 +4,7 @@ import { Layout } from './layout.ts';
 import {
   bringsTokens,
   byId,
+  canBeFollowed,
   newerEntries,
   type RingVersion,
   removedEntries,
@@ -106,7 +107,7 @@ export class RingDesc implements Mergeable<RingDesc>, Iterable<InstanceDesc> {
     { localCas, nowUnixMs }: { readonly localCas: boolean; readonly nowUnixMs: number },
   ): MergeOutcome<RingDesc> {
     if (!(incoming instanceof RingDesc)) throw new TypeError('a ring merges with a ring only');
-    const newer = newerEntries(this, incoming);
+    const newer = newerEntries(this, incoming).filter((entry) => canBeFollowed(entry, nowUnixMs));
     const removed = localCas ? removedEntries(this, incoming, nowUnixMs) : [];
     const entries = [...newer, ...removed];
     if (entries.length === 0) return { value: this, change: undefined };

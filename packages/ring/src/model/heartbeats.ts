@@ -33,9 +33,13 @@ export const ringHeartbeats: HeartbeatCodec<RingDesc> = {
     for (const { id, checksum, timestamp } of heartbeats) {
       const at = positions.get(id) ?? -1;
       const own = at < 0 ? undefined : ring.instances[at];
-      if (timestamp <= (own?.heartbeatUnixS ?? 0)) continue;
-      if (own === undefined || own.isLeft || hashesOf(own).checksum !== checksum) missing.push(id);
-      else raised[at] = withHeartbeat(own, timestamp);
+      const ownUnixS = own?.heartbeatUnixS ?? 0;
+      if (timestamp < ownUnixS) continue;
+      const isLive = own !== undefined && !own.isLeft;
+      const matches = isLive && hashesOf(own).checksum === checksum;
+      if (matches && timestamp > ownUnixS) raised[at] = withHeartbeat(own, timestamp);
+      // A tie counts too: two processes that write one id in step find each other only by their whole entries. R-51
+      else if (!matches && (isLive || timestamp > ownUnixS)) missing.push(id);
     }
     const change = raised.filter((one) => one !== undefined);
     return { change: change.length === 0 ? undefined : RingDesc.of(change), missing };
@@ -61,7 +65,7 @@ export function canonicalRing(ring: RingDesc): Uint8Array {
   return writer.finish();
 }
 
-/** By the hash of the id. Two ids with one hash have no position, so that their heartbeats are broadcast. */
+/** By the hash of the id. Two ids with one hash have no position, so that their whole entries are sent. */
 function positionsOf({ layout, instances }: RingDesc): ReadonlyMap<number, number | undefined> {
   const known = positionsByLayout.get(layout);
   if (known !== undefined) return known;

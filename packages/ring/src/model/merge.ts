@@ -47,6 +47,14 @@ export function newerEntries(ring: RingVersion, incoming: RingVersion): readonly
   );
 }
 
+/**
+ * Whether later writes can replace an entry. From 2^53 on, adding a second no longer changes a timestamp. The limit rises faster
+ * than an instance's timestamps do, or an entry just below it would be the last. R-38
+ */
+export function canBeFollowed({ heartbeatUnixS }: InstanceDesc, nowUnixMs: number): boolean {
+  return !(heartbeatUnixS > 2 ** 52 + nowUnixMs);
+}
+
 /** Tombstones for the instances that a local writer left out of the ring. R-11 */
 export function removedEntries(
   ring: RingVersion,

@@ -4,7 +4,7 @@ import { VirtualRuntime } from '@ml/runtime/virtual';
 import { SimNetwork } from '@ml/transport/sim';
 import { joinRing, ringCodec } from '../../src/index.ts';
 
-const KEY = 'collectors/workers-ring';
+export const KEY = 'collectors/workers-ring';
 const NO_DNS = { resolve: async () => ({ addresses: [], failures: [], notFound: [] }) };
 
 /** Stores with a ring, on a network that does not report failed packets. */
@@ -46,7 +46,7 @@ export function vectorCluster(seed = 1, options = {}) {
     return one;
   }
 
-  /** Adds members, and waits until vectors have taken over. */
+  /** Adds members, and waits until the gossip about their joins is over. */
   async function grow(count, given) {
     for (let at = 0; at < count; at++) await add(given);
     await runtime.runFor(15_000);
@@ -79,5 +79,12 @@ export function vectorCluster(seed = 1, options = {}) {
     return { ageMs, bytesPerS: ((bytes() - before) * 1000) / ms / all.length };
   }
 
-  return { runtime, network, log, all, add, grow, block, measure };
+  function crash(members) {
+    for (const one of members) {
+      network.kill(one.host);
+      one.node.pause();
+    }
+  }
+
+  return { crash, runtime, network, log, all, add, grow, block, measure };
 }

@@ -1,0 +1,46 @@
+import type { Member } from '@ml/gossip';
+import type { Clock } from '@ml/runtime';
+import type { SyncChannel } from './channel.ts';
+import type { SyncPeers } from './peers.ts';
+
+/** Members that start together take up to this long to hear of each other. */
+const REPEAT_MS = 5000;
+/** Larger or more frequent changes are left to broadcasts, which share the work and replace each other in their queue. */
+const MAX_BYTES = 16 * 1024;
+const MAX_RECENT = 32;
+
+/**
+ * Sends this member's changes of a ring straight to each peer. A broadcast would end at the members that lack the ring's codec,
+ * and reach each of the others about eight times. K-83
+ */
+export class Announcer {
+  readonly #clock: Clock;
+  readonly #peers: SyncPeers;
+  readonly #channel: SyncChannel;
+  #recent: { readonly message: Uint8Array; readonly at: number }[] = [];
+
+  constructor(clock: Clock, peers: SyncPeers, channel: SyncChannel) {
+    this.#clock = clock;
+    this.#peers = peers;
+    this.#channel = channel;
+  }
+
+  /** Returns whether it has sent the message. */
+  announce(message: Uint8Array): boolean {
+    this.#expire();
+    if (message.length > MAX_BYTES || this.#recent.length >= MAX_RECENT) return false;
+    this.#recent.push({ message, at: this.#clock.now() });
+    for (const peer of this.#peers.capable) this.#channel.send(peer, message);
+    return true;
+  }
+
+  /** A member that has just joined may have copied the ring before the last changes. */
+  repeatFor(member: Member): void {
+    this.#expire();
+    for (const { message } of this.#recent) this.#channel.send(member, message);
+  }
+
+  #expire(): void {
+    this.#recent = this.#recent.filter(({ at }) => this.#clock.now() < at + REPEAT_MS);
+  }
+}
