@@ -11,6 +11,7 @@ import { fuzzMessage } from '../../packages/gossip/fuzz/wire-message.ts';
 import { fuzzPacket } from '../../packages/gossip/fuzz/wire-packet.ts';
 import { fuzzStream } from '../../packages/gossip/fuzz/wire-stream.ts';
 import { fuzzPair, fuzzStore, pairSeeds } from '../../packages/kv/fuzz/store.ts';
+import { fuzzTasks, taskSeeds } from '../../packages/kv/fuzz/tasks.ts';
 import { fuzzValue, valueSeeds } from '../../packages/kv/fuzz/values.ts';
 import {
   fuzzPartitionRing,
@@ -34,6 +35,7 @@ export const targets: Readonly<Record<string, FuzzTarget>> = {
   lzw: { run: fuzzLzw, seeds: compressedSeeds },
   'kv-pair': { run: fuzzPair, seeds: pairSeeds },
   'kv-store': { run: fuzzStore },
+  'kv-tasks': { run: fuzzTasks, seeds: taskSeeds },
   'kv-value': { run: fuzzValue, seeds: valueSeeds },
   ring: { run: fuzzRing, seeds: ringSeeds },
   'partition-ring': { run: fuzzPartitionRing, seeds: partitionRingSeeds },

@@ -46,7 +46,7 @@ export function encodeReportMessage(message: Partial<ReportMessage>): Uint8Array
   writer.int64(1, page).text(2, from).text(3, ring).int64(4, pageCount);
   const writeTask = ({ key, state, failures, lastError, waitingFor }: ReportedTask): void => {
     writer.text(1, key).text(2, state).int64(3, failures).text(4, lastError);
-    for (const name of waitingFor) writer.text(5, name);
+    for (const name of waitingFor) writer.text(5, name, true);
   };
   for (const { instance, call, keyCount, tasks } of reports) {
     writer.message(5, () => {
