@@ -79,8 +79,8 @@ test('no program of the README, no command of the console guide and no example i
   const examples = readdirSync(join(REPOSITORY_DIR, 'examples')).filter((name) =>
     existsSync(join(REPOSITORY_DIR, 'examples', name, 'README.md')),
   );
-  // production.interop.ts runs the service, and framework-examples.interop.ts the frameworks.
-  const others = ['service', 'fastify', 'hono', 'nestjs', 'nextjs'];
+  // These have tests of their own.
+  const others = ['service', 'redis-streams', 'fastify', 'hono', 'nestjs', 'nextjs'];
   expect(new Set(examples)).toEqual(new Set([...Object.keys(EXAMPLES), ...others]));
 });
 

@@ -59,6 +59,7 @@ const RUN_BY_A_TEST: readonly (readonly [page: RegExp, languages: string, test: 
     'interop/manual/configure.interop.ts',
   ],
   [/^examples\/service\//, 'sh', 'interop/processes/production.interop.ts'],
+  [/^examples\/redis-streams\//, 'sh', 'interop/processes/redis-streams.interop.ts'],
   [
     /^examples\/(fastify|hono|nestjs|nextjs)\//,
     'sh',

@@ -1,0 +1,55 @@
+import { createServer } from 'node:http';
+import { joinKv } from '@ml/kv/node';
+import { joinRing } from '@ml/ring';
+import { createClient } from '@redis/client';
+import { consume } from './consume.ts';
+
+const {
+  NAME,
+  CLUSTER_SECRET,
+  HOST = '127.0.0.1',
+  PORT = '0',
+  JOIN = '127.0.0.1:7946,127.0.0.1:7947,127.0.0.1:7948',
+  REDIS_URL = 'redis://127.0.0.1:6379',
+} = process.env;
+const STREAMS = Array.from({ length: 12 }, (_, at) => `orders:${at}`);
+const OFFSETS = 'offsets/';
+
+const redis = createClient({ url: REDIS_URL });
+redis.on('error', (error: Error) => console.error(`Redis: ${error.message}`));
+await redis.connect();
+
+const kv = await joinKv({ name: NAME, host: HOST, join: JOIN.split(','), secret: CLUSTER_SECRET });
+const ring = await joinRing({ kv, name: 'consumers' });
+const offsets = kv.values<string>({ prefix: OFFSETS });
+
+/** Stands for your work. It is not idempotent, so the list shows an entry that was processed twice. */
+async function handle(stream: string, id: string): Promise<void> {
+  await redis.rPush(`processed:${stream}`, id);
+  console.log(`processed ${id} of ${stream}`);
+}
+
+ring.runPerKey(
+  STREAMS,
+  (stream, { signal }) => consume({ redis, offsets, handle }, stream, signal),
+  {
+    balance: true,
+    handover: { checkpointPrefix: OFFSETS },
+  },
+);
+
+// For a readiness probe.
+const server = createServer(async (_, response) => {
+  const reason = kv.waitingFor ?? (await ring.waitingFor());
+  response.writeHead(reason === undefined ? 200 : 503).end(reason);
+}).listen(Number(PORT), HOST);
+
+for (const signal of ['SIGTERM', 'SIGINT']) {
+  process.once(signal, async () => {
+    // The tasks need Redis until they have ended.
+    await kv.shutdown();
+    server.close().closeAllConnections();
+    redis.destroy();
+  });
+}
+console.log(`${kv.identity.id} has started`);
