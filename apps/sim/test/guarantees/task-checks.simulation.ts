@@ -10,6 +10,7 @@ const ONE_TASK = 'without a fault, each key has one task';
 const FAILOVER = 'the keys of a crashed or cut-off instance get tasks in time';
 const OWN_KEYS = 'an instance runs the tasks of the keys that it owns, and no others';
 const IN_ORDER = 'without a fault, a task starts only after the last task of its key has ended';
+const SHUT_DOWN = 'await kv.shutdown() on SIGTERM';
 const IGNORES_ABORT = 'ring.runPerKey(keys, () => new Promise(() => {}));';
 
 const worker = (body) =>
@@ -45,11 +46,6 @@ test.each([
     'takes its keys from the store',
     `for (const key of keys) await kv.values().setDefault(key, 1);
      ring.runPerKey(kv.values(), poll, { balance: true });`,
-  ],
-  [
-    'replaces its call',
-    `const renew = () => sleep(7000, ring.runPerKey(keys, poll)).then((tasks) => tasks.close()).then(renew);
-     renew();`,
   ],
 ])('a worker that %s passes', async (_, body) => {
   const { code, out, failed, warnings } = await run(body);
@@ -97,13 +93,21 @@ test('a handover that does not wait fails, although it overlaps for less than a 
   expect(failed).toEqual([IN_ORDER]);
 });
 
-test.each(['stop = async () => {}', "process.removeAllListeners('SIGTERM')"])(
-  'a worker that exits without leaving is reported: %s',
-  async (stop) => {
-    const { warnings } = await run(`${stop}; ring.runPerKey(keys, poll);`);
-    expect(warnings).toContainEqual(expect.stringContaining('await kv.shutdown() on SIGTERM'));
-  },
-);
+test('a worker that replaces its call passes, with a warning that it exits without leaving', async () => {
+  const { code, out, warnings } = await run(`
+    stop = async () => {};
+    const renew = () => sleep(7000, ring.runPerKey(keys, poll)).then((tasks) => tasks.close()).then(renew);
+    renew();`);
+  expect([code, warnings], out).toEqual([0, [expect.stringContaining(SHUT_DOWN)]]);
+  expect(out).toContain(`ok    ${ONE_TASK}`);
+});
+
+test('a worker without a handler for SIGTERM gets that warning too', async () => {
+  const { warnings } = await run(
+    "process.removeAllListeners('SIGTERM'); ring.runPerKey(keys, poll);",
+  );
+  expect(warnings).toContainEqual(expect.stringContaining(SHUT_DOWN));
+});
 
 test('--no-task-checks turns the checks off, and says so', async () => {
   const { code, out } = await run(IGNORES_ABORT, '--no-task-checks');
