@@ -1,3 +1,4 @@
+import { clearTimeout, setTimeout } from 'node:timers';
 import type { Resolver } from '@ml/dns-discovery';
 import type { GossipConfig } from '@ml/gossip';
 import { REJOIN_INTERVAL_MS, seedLookups } from '@ml/gossip/join';
@@ -18,7 +19,7 @@ import { counterCodec } from './codecs/counter.ts';
 import type { AnyMergeable } from './codecs/mergeable.ts';
 import { prepareMemberlistKv } from './create-kv.ts';
 import { KvOptionsError } from './errors.ts';
-import type { MemberlistKv } from './gossip/memberlist-kv.ts';
+import { leaveOnDisposal, type MemberlistKv } from './gossip/memberlist-kv.ts';
 import { CODEC_LIST, type MemberlistKvSettings, memberlistKvDefaults } from './gossip/options.ts';
 import { valuesFile } from './values/node-values-file.ts';
 
@@ -74,6 +75,9 @@ const OPTIONS: OptionNames<JoinKvOptions> = {
   ...SETTINGS,
 };
 
+/** Read at load, before a test can replace them with fake timers. */
+const real = { setTimeout, clearTimeout };
+
 /**
  * Opens a store that this process shares with others. Resolves when it has copied the values of some members. If nobody
  * answers it starts alone, and keeps retrying. The process stays alive until the store is closed.
@@ -107,6 +111,16 @@ export async function joinKv(options: JoinKvOptions = {}): Promise<MemberlistKv>
       ...seedLookups({ resolver, runtime }),
     });
     await kv.start({ signal: given.signal });
+    leaveOnDisposal(kv, {
+      ...runtime.timers,
+      after: (ms, run) => {
+        const handle = real.setTimeout(run, ms);
+        return {
+          deadline: runtime.clock.now() + ms,
+          [Symbol.dispose]: () => real.clearTimeout(handle),
+        };
+      },
+    });
     return kv;
   } catch (error) {
     await transport[Symbol.asyncDispose]();

@@ -118,3 +118,19 @@ test('a younger process that is behind does not take unread heartbeats for silen
   runtime.timers.after(4000, () => deaf.clear());
   await during(20_000, () => expect(younger.starts).toBe(0));
 });
+
+test.each([0, 100, 1900].flatMap((ms) => ['basic', 'classic'].map((kind) => [kind, ms])))(
+  'a younger %s process that stops after %i ms leaves the older one its entry and tasks',
+  async (lifecycler, afterMs) => {
+    const { runtime, all, register } = await twins(2);
+    const [younger, older] = all;
+    await runtime.settle(register(older, { lifecycler }));
+    await runtime.runFor(10_500);
+    await runtime.settle(register(younger, { lifecycler }));
+    await runtime.runFor(afterMs);
+    await runtime.settle(younger.kv.shutdown());
+    expect(older.ring.owner('key').addr).toBe(older.kv.identity.addr);
+    await runtime.runFor(10_000);
+    expect([older.starts, older.tasks.owned.length]).toEqual([KEYS.length, KEYS.length]);
+  },
+);

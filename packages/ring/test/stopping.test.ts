@@ -103,3 +103,31 @@ test.each(['ring', 'kv'])('an observer is not ready once its %s is closed', asyn
   await runtime.settle(observer[part].close());
   expect(await observer.ring.waitingFor()).toBe('the ring is closed');
 });
+
+test('a task that starts a shutdown without awaiting it is still waited for', async () => {
+  const { stays, goes, timed } = await pair();
+  goes.ring.runPerKey(KEYS, async () => {
+    void goes.kv.shutdown();
+    await sleep(goes.kv.runtime, 3000);
+    await goes.kv.values().set('last', 1);
+  });
+  await timed(goes.kv.ended());
+  expect(await stays.kv.values().get('last')).toBe(1);
+});
+
+test.each([1, 2])(
+  'the last %i members name themselves as owners after their stores left',
+  async (count) => {
+    const { runtime, grow } = cluster();
+    const all = await grow(count);
+    await runtime.settle(Promise.all(all.map(({ kv }) => kv.leave())));
+    expect(all.map(ownerIds)).toEqual(all.map(({ kv }) => [kv.identity.id]));
+  },
+);
+
+test('a last member with only a ring does not warn of lost values', async () => {
+  const { runtime, start, warnings } = cluster();
+  const { kv } = await start(1, seeds(2));
+  await runtime.settle(kv.shutdown());
+  expect(warnings().join()).not.toContain('lost');
+});

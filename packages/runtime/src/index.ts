@@ -8,6 +8,7 @@ export {
   timeoutSignal,
   untilAborted,
 } from './abort.ts';
+export { AwaitTrace } from './await-trace.ts';
 export { Backoff, type BackoffOptions } from './backoff.ts';
 export { BoundedMap } from './bounded-map.ts';
 export { callHandler, isThenable } from './call-handler.ts';

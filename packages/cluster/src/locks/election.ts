@@ -1,5 +1,12 @@
-import { Deferred, onAbort, type Runtime, sleep, timeoutSignal, untilAborted } from '@ml/runtime';
-import { AwaitTrace } from './await-trace.ts';
+import {
+  AwaitTrace,
+  Deferred,
+  onAbort,
+  type Runtime,
+  sleep,
+  timeoutSignal,
+  untilAborted,
+} from '@ml/runtime';
 import type { HeldLock } from './held-lock.ts';
 import type { Leadership, Lock } from './types.ts';
 

@@ -407,12 +407,12 @@ class OpenCluster implements Cluster {
         options,
       ),
     );
-    await this.#shutdown;
+    await this.kv.dependents.waitFor(this.#shutdown);
   }
 
   leave(options?: LeaveOptions): Promise<void> {
     this.#leaving ??= this.#leaveSequence.run(options);
-    return this.#leaving;
+    return this.kv.dependents.waitFor(this.#leaving);
   }
 
   async close(): Promise<void> {

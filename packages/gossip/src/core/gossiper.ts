@@ -144,10 +144,11 @@ export class Gossiper {
 
   /** Random targets could all be stopping too, and no later round would make up for that. G-82 */
   flush(now: number): void {
-    const { config, members, delegates } = this.#context;
+    const { config, members, delegates, broadcasts } = this.#context;
     const queues = delegates.delegate?.broadcastQueues ?? [];
-    if (!config.newsAtOnce || queues.every(({ size }) => size === 0)) return;
     const { ownEntry } = this.#membership;
+    const hasNews = config.newsAtOnce && queues.some(({ size }) => size > 0);
+    if (!hasNews && !(ownEntry?.state === 'left' && broadcasts.size > 0)) return;
     this.#sendBurst(
       now,
       members.sample(MAX_FLUSH_TARGETS, (entry) => entry !== ownEntry && !isGone(entry.state)),

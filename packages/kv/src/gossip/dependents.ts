@@ -1,4 +1,4 @@
-import { onAbort, type Runtime, timeoutSignal } from '@ml/runtime';
+import { AwaitTrace, onAbort, type Runtime, type Timers, timeoutSignal } from '@ml/runtime';
 import type { AnyMergeable } from '../codecs/mergeable.ts';
 
 /** Something that keeps an entry in the store and must stop with it, such as an instance of a ring. */
@@ -7,6 +7,8 @@ export interface StoreDependent {
   leave(deadline: AbortSignal): Promise<void>;
   /** Called when the store closes. It must stop its timers and tasks. */
   stop(): void;
+  /** Gets the async stack of each caller that awaits the store's leave. {@link leave} must not wait for that caller in turn. */
+  onAwaited?(stack: string): void;
   /** Gets each value that a peer sends, even if the merge discards it. It must not write to the store synchronously. */
   onReceived?(key: string, value: AnyMergeable): void;
 }
@@ -40,11 +42,19 @@ export class Dependents {
   }
 
   /** Of several calls, the one whose limit ends first counts. 0: no limit. Never rejects. */
-  async leave(limitMs: number): Promise<void> {
-    using limit = timeoutSignal(this.#runtime, { limitMs, what: 'leaving the rings' });
+  async leave(limitMs: number, timers: Timers = this.#runtime.timers): Promise<void> {
+    using limit = timeoutSignal({ timers }, { limitMs, what: 'leaving the rings' });
     using _expiry = onAbort(limit.signal, ({ reason }) => this.#deadline.abort(reason));
     this.#leaving ??= Promise.all([...this.#all].map((dependent) => this.#leave(dependent)));
     await this.#leaving;
+  }
+
+  /** Wraps a promise that waits for {@link leave}, so that a task of a dependent can await it without a deadlock. */
+  waitFor<T>(leaving: Promise<T>): Promise<T> {
+    if (this.isEmpty) return leaving;
+    return AwaitTrace.awaiting(leaving, (stack) => {
+      for (const dependent of this.#all) dependent.onAwaited?.(stack);
+    });
   }
 
   stop(): void {

@@ -1,18 +1,26 @@
 import type { Memberlist } from '@ml/gossip';
-import { type ShutdownBudget, sleep } from '@ml/runtime';
+import { type ShutdownBudget, sleep, type Timers } from '@ml/runtime';
 import type { HandoverError } from '../errors.ts';
 import type { KvStore } from '../store/store.ts';
+import { VALUES_KEY } from '../values/codec.ts';
 import { handOver } from './handover.ts';
 import type { AllKvOptions } from './options.ts';
 
 /** How often a leaving member checks whether its changes are sent. */
 const FLUSH_POLL_MS = 50;
 
+/** The time for the rings of a store that is disposed of, and for its whole leave. */
+export const QUICK_LEAVE = { drainMs: 1000, limitMs: 1500 } as const;
+
 interface LeavingParts {
   readonly memberlist: Memberlist;
   readonly store: KvStore;
   readonly closed: AbortSignal;
   readonly budget: () => ShutdownBudget | undefined;
+  /** With these, the leave is sent to all members at once instead of gossiped, and needs none of the runtime's timers. */
+  readonly quickTimers: Timers | undefined;
+  /** Whether there are plain values, and no file for them. */
+  readonly wouldLoseValues: () => boolean;
   /** Whether other members may be running although this one knows of none. */
   readonly mayBePartitioned: () => boolean;
 }
@@ -22,8 +30,10 @@ export async function leaveCluster(
   parts: LeavingParts,
   options: AllKvOptions,
 ): Promise<HandoverError | undefined> {
-  const { memberlist, store, closed } = parts;
-  const { runtime, flushTimeoutMs, leaveTimeoutMs } = options;
+  const { memberlist, store, closed, quickTimers } = parts;
+  const { flushTimeoutMs, leaveTimeoutMs } = options;
+  const { clock, timers, random, log } = options.runtime;
+  const runtime = { clock, timers: quickTimers ?? timers, random, log };
   /** In a shutdown, each step leaves as much time to each later one. */
   const capped = (limitMs: number, stepsLeft: number): number => {
     const shareMs = (parts.budget()?.timeFor('leave') ?? 0) / stepsLeft;
@@ -31,21 +41,36 @@ export async function leaveCluster(
   };
   store.leave();
   memberlist.hasten();
-  await flushChanges(parts, { ...options, flushTimeoutMs: capped(flushTimeoutMs, 3) });
-  await announceLeave(memberlist, { ...options, leaveTimeoutMs: capped(leaveTimeoutMs, 2) });
+  if (quickTimers === undefined) {
+    await flushChanges(parts, { ...options, flushTimeoutMs: capped(flushTimeoutMs, 3) });
+    await announceLeave(memberlist, { ...options, leaveTimeoutMs: capped(leaveTimeoutMs, 2) });
+  } else {
+    memberlist.leave().catch((_closed) => {});
+    memberlist.wakeGossip({ toAll: true });
+  }
   const err = await handOver(
     { memberlist, store, runtime, signal: closed },
     capped(flushTimeoutMs, 1),
   );
   const hasPeers = memberlist.members().some(({ name }) => name !== memberlist.self.name);
   // That the store ends with its last member is no fault.
-  if (err !== undefined && (hasPeers || parts.mayBePartitioned())) {
-    runtime.log.warn(
+  if (
+    err !== undefined &&
+    (hasPeers || (parts.mayBePartitioned() && err.keys.some((key) => hasData(parts, key))))
+  ) {
+    log.warn(
       { keys: err.keys.length, reason: err.message },
       'values may be lost: they could not be handed over before leaving',
     );
   }
   return err;
+}
+
+/** Whether a key holds something that ends with the store. Values with heartbeats, such as rings, are rebuilt by their writers. */
+function hasData({ store, wouldLoseValues }: LeavingParts, key: string): boolean {
+  if (key === VALUES_KEY) return wouldLoseValues();
+  const entry = store.get(key);
+  return entry?.deleted === false && store.codecs.get(entry.codecId).heartbeats === undefined;
 }
 
 /** Waits until this member's changes have reached their retransmit limit, for at most `flushTimeoutMs`. K-33 */

@@ -8,7 +8,10 @@ import {
   type Runtime,
   type ShutdownBudget,
   sleep,
+  type Timers,
   throwIfAborted,
+  timeoutSignal,
+  untilAborted,
 } from '@ml/runtime';
 import { formatAddress } from '@ml/transport';
 import type { KvClient } from '../client/client.ts';
@@ -30,7 +33,7 @@ import { Dependents } from './dependents.ts';
 import { startHousekeeping } from './housekeeping.ts';
 import { deletionEntry, entryOf, Journal } from './journal.ts';
 import { LateCodecs } from './late-codecs.ts';
-import { announceLeave, leaveCluster } from './leaving.ts';
+import { announceLeave, leaveCluster, QUICK_LEAVE } from './leaving.ts';
 import { type KvState, Lifecycle } from './lifecycle.ts';
 import { Observer } from './observer.ts';
 import type { AllKvOptions, KvEvent } from './options.ts';
@@ -70,6 +73,8 @@ export class KvMember {
   #lastDeparture: 'left' | 'died' | undefined;
   /** Set by a shutdown, which may begin during a leave. */
   #budget: ShutdownBudget | undefined;
+  /** Set by {@link leaveQuickly}, which may too. */
+  #quickTimers: Timers | undefined;
   #leaving: Promise<MlError | undefined> | undefined;
   #closing: Promise<void> | undefined;
 
@@ -230,6 +235,16 @@ export class KvMember {
     return this.#leaving;
   }
 
+  /** Leaves without rounds of gossip, and waits only on these timers. Never rejects. */
+  async leaveQuickly(timers: Timers): Promise<void> {
+    if (!this.lifecycle.running) return;
+    this.#quickTimers = timers;
+    const leaving = this.leave();
+    void this.dependents.leave(QUICK_LEAVE.drainMs, timers);
+    using limit = timeoutSignal({ timers }, { limitMs: QUICK_LEAVE.limitMs, what: 'leaving' });
+    await untilAborted(leaving, limit.signal, 'leaving').catch((_outOfTime) => {});
+  }
+
   requireMemberlist(): Memberlist {
     if (this.#memberlist === undefined) throw this.lifecycle.closedError();
     return this.#memberlist;
@@ -380,6 +395,8 @@ export class KvMember {
       store: this.store,
       budget: () => this.#budget,
       closed: this.lifecycle.closed,
+      quickTimers: this.#quickTimers,
+      wouldLoseValues: () => this.values.wouldBeLost,
       mayBePartitioned: () =>
         this.#lastDeparture === 'died' ||
         (this.#lastDeparture === undefined &&

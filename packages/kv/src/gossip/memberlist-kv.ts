@@ -8,6 +8,7 @@ import {
   type Runtime,
   ShutdownBudget,
   type ShutdownOptions,
+  type Timers,
   throwIfAborted,
   untilAborted,
   untilReady,
@@ -33,6 +34,13 @@ import {
   messageView,
   statusOf,
 } from './status.ts';
+
+const disposalTimers = new WeakMap<MemberlistKv, Timers>();
+
+/** Makes disposing of a store leave before it closes. `timers` bound that leave. */
+export function leaveOnDisposal(kv: MemberlistKv, timers: Timers): void {
+  disposalTimers.set(kv, timers);
+}
 
 /**
  * An eventually consistent key-value store that all members of a cluster share. Each has a replica in memory, and gossip
@@ -152,7 +160,7 @@ export class MemberlistKv implements AsyncDisposable {
   }
 
   /** For the other `@ml` packages: what leaves and stops with this store. */
-  get dependents(): Pick<Dependents, 'add' | 'leave'> {
+  get dependents(): Pick<Dependents, 'add' | 'leave' | 'waitFor'> {
     return this.#member.dependents;
   }
 
@@ -248,7 +256,7 @@ export class MemberlistKv implements AsyncDisposable {
    */
   shutdown(options?: ShutdownOptions): Promise<void> {
     this.#shutdown ??= this.#shutDown(new ShutdownBudget(this.runtime, options));
-    return this.#shutdown;
+    return this.dependents.waitFor(this.#shutdown);
   }
 
   /**
@@ -279,7 +287,7 @@ export class MemberlistKv implements AsyncDisposable {
    */
   async leave(options?: { readonly strict?: boolean }): Promise<void> {
     if (isRecord(options)) checkOptions('leave', options, { strict: true }, this.runtime.log);
-    const error = await this.#member.leave();
+    const error = await this.dependents.waitFor(this.#member.leave());
     if (error !== undefined && options?.strict === true) throw error;
   }
 
@@ -291,8 +299,11 @@ export class MemberlistKv implements AsyncDisposable {
     return this.#member.close();
   }
 
-  [Symbol.asyncDispose](): Promise<void> {
-    return this.close();
+  /** As {@link close}. A store of `joinKv()` first leaves, for under 2 seconds, of which its tasks and `flush` get one. */
+  async [Symbol.asyncDispose](): Promise<void> {
+    const timers = disposalTimers.get(this);
+    if (timers !== undefined) await this.dependents.waitFor(this.#member.leaveQuickly(timers));
+    await this.close();
   }
 
   async #shutDown(budget: ShutdownBudget): Promise<void> {

@@ -1,10 +1,13 @@
 import type { Counter } from '@ml/metrics';
 import {
+  abortReason,
   checkOptions,
+  Deferred,
   type LimitedLog,
+  onAbort,
   optionRules,
   type Runtime,
-  sleep,
+  type Timer,
   throwIfAborted,
 } from '@ml/runtime';
 import type { KvStore } from '../store/store.ts';
@@ -22,10 +25,11 @@ import {
   ValuesView,
 } from './values.ts';
 
-/** How often a call that waits asks whether the member has joined. */
+/** How often the calls that wait ask whether the member has joined. */
 const POLL_MS = 100;
 /** A longer wait is explained in the log. */
 const EXPLAIN_MS = 3000;
+const WHAT = 'waiting for the values';
 
 const OPTIONS = {
   prefix: optionRules.string,
@@ -54,6 +58,9 @@ export class MemberValues {
   /** Made at the first use, so that a member that only relays values does no work for them. */
   #source: ValuesSource | undefined;
   #isLoaded: boolean = false;
+  /** The calls that wait for the join, in their order. */
+  readonly #waiting = new Set<Deferred<void>>();
+  #poll: Timer | undefined;
 
   constructor(options: MemberValuesOptions) {
     const { kv, store, log, file, saveFailures } = options;
@@ -96,19 +103,24 @@ export class MemberValues {
     this.#isLoaded = (await this.#saver?.open()) ?? false;
   }
 
+  /** Whether there are values, and no file for them. */
+  get wouldBeLost(): boolean {
+    return this.#saver === undefined && valuesIn(this.#options.store).values.size > 0;
+  }
+
   /** Call it when the member stops, and no other is known to hold its values. */
   warnIfLost(): void {
     const { kv, store } = this.#options;
-    const { size } = valuesIn(store).values;
-    if (this.#saver !== undefined || size === 0) return;
+    if (!this.wouldBeLost) return;
     kv.runtime.log.warn(
-      { values: size },
+      { values: valuesIn(store).values.size },
       'the last member that holds the values stops, and they are lost: a values file would keep them',
     );
   }
 
   /** Never rejects. */
   async close(): Promise<void> {
+    this.#release();
     await this.#saver?.close();
   }
 
@@ -117,16 +129,52 @@ export class MemberValues {
     return this.#isLoaded && lifecycle.hasRun ? undefined : kv.waitingFor;
   }
 
-  async #known(signal: AbortSignal | undefined): Promise<void> {
-    const { kv, lifecycle, log } = this.#options;
-    throwIfAborted(signal, 'waiting for the values');
-    for (let waitedMs = 0; ; waitedMs += POLL_MS) {
-      if (!lifecycle.running) await lifecycle.started(signal);
-      const reason = this.#waitingFor();
-      if (reason === undefined) return;
-      if (waitedMs >= EXPLAIN_MS)
-        log.warn({ reason }, 'values wait until this member has joined, or for joinWaitMs');
-      await sleep(kv.runtime, POLL_MS, { signal });
+  /** Each caller resumes one microtask after its release, so a later call cannot overtake an earlier one. */
+  #known(signal: AbortSignal | undefined): Promise<void> {
+    throwIfAborted(signal, WHAT);
+    const call = new Deferred<void>();
+    this.#waiting.add(call);
+    if (this.#release()) return call.promise;
+    if (this.#waiting.size === 1) this.#startPolling();
+    const link = onAbort(signal, (aborted) => {
+      call.reject(abortReason(aborted, WHAT));
+      this.#waiting.delete(call);
+      if (this.#waiting.size === 0) this.#poll?.[Symbol.dispose]();
+    });
+    const unlink = (): void => link[Symbol.dispose]();
+    call.promise.then(unlink, unlink);
+    return call.promise;
+  }
+
+  /** Ends the wait of all calls if it is over, and returns whether it is. */
+  #release(): boolean {
+    const { closed } = this.#options.lifecycle;
+    if (!closed.aborted && this.#waitingFor() !== undefined) return false;
+    this.#poll?.[Symbol.dispose]();
+    this.#poll = undefined;
+    for (const call of this.#waiting) {
+      if (closed.aborted) call.reject(closed.reason);
+      else call.resolve();
     }
+    this.#waiting.clear();
+    return true;
+  }
+
+  #startPolling(): void {
+    const { kv, lifecycle, log } = this.#options;
+    const poll = (waitedMs: number): void => {
+      this.#poll?.[Symbol.dispose]();
+      if (this.#release() || this.#waiting.size === 0) return;
+      if (waitedMs >= EXPLAIN_MS)
+        log.warn(
+          { reason: this.#waitingFor() },
+          'values wait until this member has joined, or for joinWaitMs',
+        );
+      this.#poll = kv.runtime.timers.after(POLL_MS, () => poll(waitedMs + POLL_MS));
+    };
+    lifecycle.started().then(
+      () => poll(0),
+      (_closed) => {},
+    );
   }
 }

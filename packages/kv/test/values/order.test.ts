@@ -71,3 +71,26 @@ test("a default does not wait for the join, and loses against the cluster's valu
   expect(await settled('new')).toEqual(['the default', 'the default']);
   expect([await a.get('k'), await late.get('k')]).toEqual(['real', 'real']);
 });
+
+test('calls that wait for the join keep their order, also against one that comes just after it', async () => {
+  const { kv, ip } = await cluster.start({ config: { joinMembers: [`10.0.0.9:${PORT}`] } });
+  const values = kv.values();
+  const calls = [];
+  for (let key = 0; key < 10; key++) {
+    for (const value of [1, undefined, 2, key % 2 ? 3 : undefined]) {
+      calls.push(value ? values.set(key, value) : values.delete(key));
+      calls.push(values.get(key).then((read) => expect(read).toBe(value)));
+      await run(37);
+    }
+  }
+  const stop = new AbortController();
+  const aborted = values.set(0, 'aborted', { signal: stop.signal });
+  stop.abort();
+  await expect(aborted).rejects.toThrow('aborted');
+  void cluster.nodes[0].kv.memberlist.join(`${ip}:${PORT}`);
+  while (values.waitingFor !== undefined) await run(1);
+  await cluster.settle(Promise.all([...calls, values.set(9, 4)]));
+  expect((await values.list()).map(({ key, value }) => `${key}=${value}`).join()).toBe(
+    '1=3,3=3,5=3,7=3,9=4',
+  );
+});

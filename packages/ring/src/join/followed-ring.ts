@@ -1,5 +1,5 @@
 import type { Values } from '@ml/kv';
-import { noMetrics, type Registerer } from '@ml/metrics';
+import type { Registerer } from '@ml/metrics';
 import {
   checkOptions,
   errorMessage,
@@ -33,6 +33,7 @@ import type {
   KeyTasksOptions,
   ValueTask,
 } from '../tasks/types.ts';
+import type { Callbacks } from './callbacks.ts';
 import type { ForeignRingError } from './foreign.ts';
 import type { JoinedRing, RingReadyOptions, RingStore } from './join-types.ts';
 import type { WarmUp } from './warm-up.ts';
@@ -44,22 +45,24 @@ interface Member {
   readonly warmUp: WarmUp;
   readonly own: OwnEntry;
   readonly metrics: Registerer;
+  readonly callbacks: Callbacks;
 }
 
 /** The result of `joinRing()`. */
 export class FollowedRing implements JoinedRing {
   readonly ring: WatchedRing;
   readonly lifecycler: Lifecycler | undefined;
-  readonly #warmUp: WarmUp | undefined;
-  readonly #own: OwnEntry | undefined;
+  readonly #member: Member | undefined;
   readonly #attachment: Disposable | undefined;
   readonly #kv: RingStore;
   readonly #ids: IdDetector;
-  readonly #metrics: Registerer;
   readonly #tasks = new Set<AnyRunner>();
-  readonly #left = new AbortController();
+  /** Of the reader, which an observer has too. */
   readonly #closed = new AbortController();
   #preparing: Promise<void> | undefined;
+  #leaving: Promise<void> | undefined;
+  /** The instance as it was when its store began to leave, if it had keys. */
+  #lastOwner: InstanceDesc | undefined;
   #shutdown: Promise<void> | undefined;
   #refusal: ForeignRingError | undefined;
 
@@ -67,19 +70,21 @@ export class FollowedRing implements JoinedRing {
   constructor(ring: WatchedRing, kv: RingStore, member?: Member) {
     this.ring = ring;
     this.lifecycler = member?.lifecycler;
-    this.#warmUp = member?.warmUp;
+    this.#member = member;
     this.#kv = kv;
-    this.#own = member?.own;
-    this.#metrics = member?.metrics ?? noMetrics;
     this.#ids = new IdDetector(kv.runtime.log);
-    if (member?.warmUp.waitingFor !== undefined) void this.#prepared(member.lifecycler);
+    if (member?.warmUp.waitingFor !== undefined) void this.#prepared(member);
     if (member !== undefined) {
       member.own.onRivalChange = () => {
         for (const tasks of this.#tasks) tasks.reconcile();
       };
     }
     this.#attachment = kv.dependents?.add({
-      leave: (deadline) => this.#leaveBefore(deadline),
+      leave: (deadline) => {
+        this.#lastOwner = this.#candidates().find((instance) => this.#isSelf(instance));
+        return this.#leaveBefore(deadline);
+      },
+      onAwaited: (stack) => member?.callbacks.onAwaited(stack),
       stop: () => void this.#stop(),
       onReceived: (key, value) => {
         if (member === undefined || key !== ring.key || !(value instanceof RingDesc)) return;
@@ -94,11 +99,13 @@ export class FollowedRing implements JoinedRing {
     try {
       return this.ring.owners.ownerOf(place);
     } catch (error) {
+      // The last member still answers the requests that are in flight.
+      if (this.#lastOwner !== undefined && this.#candidates().length === 0) return this.#lastOwner;
       // The others have just gone, and this instance is about to take its keys back.
       const own = this.lifecycler?.entry;
       const isWithheld =
         own?.state === 'ACTIVE' && !own.readOnly && this.ring.instance(own.id) === undefined;
-      const isWarm = this.#warmUp?.waitingFor === undefined;
+      const isWarm = this.#member?.warmUp.waitingFor === undefined;
       if (isWithheld && isWarm && joinObstacle(this.#kv.joinState) !== undefined) return own;
       throw error;
     }
@@ -124,26 +131,27 @@ export class FollowedRing implements JoinedRing {
     task: ValueTask<T>,
     options?: Partial<HandoverTasksOptions>,
   ): KeyTasks<HandoverTaskStatus> {
-    const { lifecycler } = this;
+    const member = this.#member;
     const { name } = this.ring;
-    if (lifecycler === undefined) {
+    if (member === undefined) {
       throw new RingOptionsError(
         'runPerKey: an observer owns no keys; use the mode "member", or ownerChanges()',
       );
     }
-    if (this.#left.signal.aborted) throw new LifecyclerClosedError(name);
+    if (this.#leaving !== undefined || this.#closed.signal.aborted)
+      throw new LifecyclerClosedError(name);
     const tasks: KeyTaskRunner<T> = new KeyTaskRunner({
       name,
       runtime: this.#kv.runtime,
       ring: this.ring,
-      instanceId: lifecycler.entry.id,
+      instanceId: member.lifecycler.entry.id,
       channel: this.#kv.taskChannel,
       siblings: this.#tasks,
       keys,
-      task,
+      task: member.callbacks.track(task),
       options,
-      metrics: taskMetrics(this.#metrics, name),
-      tables: (signal) => this.#tablesForTasks(lifecycler, signal),
+      metrics: taskMetrics(member.metrics, name),
+      tables: (signal) => this.#tablesForTasks(member, signal),
       isSelf: (instance) => this.#isSelf(instance),
       onClosed: () => this.#tasks.delete(tasks),
     });
@@ -157,17 +165,18 @@ export class FollowedRing implements JoinedRing {
   }
 
   async waitingFor(): Promise<string | undefined> {
-    const { ring, lifecycler } = this;
+    const { ring } = this;
     if (this.#refusal !== undefined) return this.#refusal.message;
     const obstacle = joinObstacle(this.#kv.joinState);
     if (obstacle !== undefined) return obstacle;
     const [seed] = this.#kv.pendingSeeds ?? [];
     if (seed !== undefined) return `the seed ${seed} accepts connections, but has not answered yet`;
-    if (lifecycler === undefined) {
+    if (this.#member === undefined) {
       if (this.#closed.signal.aborted) return 'the ring is closed';
       return ring.desc.size > 0 ? undefined : `the ring ${JSON.stringify(ring.name)} is empty`;
     }
-    const warming = this.#left.signal.aborted ? undefined : this.#warmUp?.waitingFor;
+    const { lifecycler, own, warmUp } = this.#member;
+    const warming = own.phases.hasReached('leaving') ? undefined : warmUp.waitingFor;
     if (warming !== undefined) return warming;
     try {
       // After it has left, the instance sends no heartbeats, so `checkReady` would name the wrong reason.
@@ -192,14 +201,7 @@ export class FollowedRing implements JoinedRing {
   }
 
   async leave(): Promise<void> {
-    if (this.lifecycler === undefined) return;
-    this.#left.abort();
-    // The keys move while the tasks stop, or one slow task would leave all other keys unserved.
-    const stopped = Promise.all([...this.#tasks].map((tasks) => tasks.close()));
-    await this.lifecycler.close();
-    // The process may exit before the next round of gossip.
-    this.#kv.memberlist?.wakeGossip?.({ toAll: true });
-    await stopped;
+    await this.#member?.callbacks.waitFor(this.#leave());
   }
 
   async close(): Promise<void> {
@@ -214,7 +216,7 @@ export class FollowedRing implements JoinedRing {
 
   shutdown(options?: ShutdownOptions): Promise<void> {
     this.#shutdown ??= this.#shutDown(new ShutdownBudget(this.#kv.runtime, options));
-    return this.#shutdown;
+    return this.#member?.callbacks.waitFor(this.#shutdown) ?? this.#shutdown;
   }
 
   [Symbol.asyncDispose](): Promise<void> {
@@ -228,17 +230,33 @@ export class FollowedRing implements JoinedRing {
     await this.#stop();
   }
 
+  #leave(): Promise<void> {
+    this.#leaving ??= this.#drain();
+    return this.#leaving;
+  }
+
+  async #drain(): Promise<void> {
+    if (this.lifecycler === undefined) return;
+    // The keys move while the tasks stop, or one slow task would leave all other keys unserved.
+    const stopped = Promise.all([...this.#tasks].map((tasks) => tasks.close()));
+    await this.lifecycler.close();
+    // The process may exit before the next round of gossip.
+    this.#kv.memberlist?.wakeGossip?.({ toAll: true });
+    await stopped;
+  }
+
   async #leaveBefore(deadline: AbortSignal): Promise<void> {
     try {
-      await untilAborted(this.leave(), deadline, 'leaving the ring');
+      await untilAborted(this.#leave(), deadline, 'leaving the ring');
     } catch (error) {
       if (!deadline.aborted) throw error;
-      if (this.#own === undefined || this.#own.halted.aborted) return;
+      const own = this.#member?.own;
+      if (own === undefined || own.phases.hasReached('stopped')) return;
       this.#kv.runtime.log.warn(
         { ring: this.ring.name },
         'leaving without waiting for the tasks or flush(): make them honour their signal, or raise the timeout',
       );
-      await this.#own.withdraw();
+      await own.withdraw();
       this.#kv.memberlist?.wakeGossip?.({ toAll: true });
     }
   }
@@ -246,8 +264,7 @@ export class FollowedRing implements JoinedRing {
   /** Writes nothing, and waits for no code of the program. */
   async #stop(): Promise<void> {
     this.#closed.abort();
-    this.#left.abort();
-    this.#own?.halt();
+    this.#member?.own.phases.send('stop');
     for (const tasks of this.#tasks) tasks.abandon();
     this.#attachment?.[Symbol.dispose]();
     await this.ring.close();
@@ -255,36 +272,41 @@ export class FollowedRing implements JoinedRing {
 
   #lackOf(minInstances: number | undefined): string | undefined {
     if (minInstances === undefined) return undefined;
-    const { ring } = this;
-    const healthy = ring.instances.length === 0 ? [] : ring.getAllHealthy(Write).instances;
-    const { length } = healthy.filter(({ tokens, readOnly }) => !(tokens.isEmpty || readOnly));
+    const { length } = this.#candidates();
     if (length >= minInstances) return undefined;
     return `the ring has ${length} of ${minInstances} instances that can own keys`;
   }
 
-  async *#tablesForTasks(lifecycler: Lifecycler, signal: AbortSignal): AsyncGenerator<OwnerTable> {
+  /** The instances that can own keys. */
+  #candidates(): readonly InstanceDesc[] {
+    const { ring } = this;
+    const healthy = ring.instances.length === 0 ? [] : ring.getAllHealthy(Write).instances;
+    return healthy.filter(({ tokens, readOnly }) => !(tokens.isEmpty || readOnly));
+  }
+
+  async *#tablesForTasks(member: Member, signal: AbortSignal): AsyncGenerator<OwnerTable> {
     // Until then the ring may be one of our own, or hold the entry of an earlier process with our id.
-    await untilAborted(this.#prepared(lifecycler), signal, 'waiting for keys');
+    await untilAborted(this.#prepared(member), signal, 'waiting for keys');
     // Only a check or a heartbeat notices that the previous process has gone, and heartbeats are rare.
-    const rival = async () => (this.#own?.givesWay ? await this.waitingFor() : undefined);
+    const rival = async () => (member.own.givesWay ? await this.waitingFor() : undefined);
     await untilReady(this.#kv.runtime, rival, { timeoutMs: 0, signal });
     yield* this.ring.ownerTables(signal);
   }
 
   #isSelf({ id, addr }: InstanceDesc): boolean {
-    const own = this.#own;
+    const own = this.#member?.own;
     // A younger process with our id puts its address in the entry until our next heartbeat. R-51
     return id === own?.entry.id && !own.givesWay && (addr === own.entry.addr || own.isInRing);
   }
 
   /** Resolves when the instance has found its cluster and has warmed up, or has left. */
-  #prepared(lifecycler: Lifecycler): Promise<void> {
-    this.#preparing ??= this.#prepare(lifecycler);
+  #prepared(member: Member): Promise<void> {
+    this.#preparing ??= this.#prepare(member);
     return this.#preparing;
   }
 
-  async #prepare(lifecycler: Lifecycler): Promise<void> {
-    const { signal } = this.#left;
+  async #prepare({ lifecycler, own, warmUp }: Member): Promise<void> {
+    const signal = own.phases.signalOf('leaving');
     const { owners } = this.ring;
     const waitingFor = (): string | undefined =>
       joinObstacle(this.#kv.joinState) ?? (lifecycler.entry.tokens.isEmpty ? 'tokens' : undefined);
@@ -301,6 +323,6 @@ export class FollowedRing implements JoinedRing {
     // After a crash the ring still has our entry, but its data is gone.
     const currentOwner = (key: RingKey) =>
       owners.tableWithout(lifecycler.entry.id).ownerOf(placeOf(key, this.#ids));
-    await this.#warmUp?.run({ willOwn, currentOwner }, signal);
+    await warmUp.run({ willOwn, currentOwner }, signal);
   }
 }

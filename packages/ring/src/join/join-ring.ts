@@ -1,3 +1,4 @@
+import { KvClosedError } from '@ml/kv';
 import { meteredKv } from '@ml/kv/clients';
 import { asRegisterer, noMetrics, registererOf, withMetricPrefix } from '@ml/metrics';
 import { Deferred, untilAborted, withoutUndefined } from '@ml/runtime';
@@ -10,6 +11,7 @@ import {
 import { createAutoForget } from '../lifecycle/auto-forget.ts';
 import { startBasicLifecycler } from '../lifecycle/basic.ts';
 import { type ClassicLifecyclerOptions, startClassicLifecycler } from '../lifecycle/classic.ts';
+import { JoinRingError } from '../lifecycle/errors.ts';
 import type { OwnEntry, Withholding } from '../lifecycle/own-entry.ts';
 import { derivedTokenGenerator } from '../lifecycle/token-generator.ts';
 import type { Lifecycler } from '../lifecycle/types.ts';
@@ -23,6 +25,7 @@ import {
 import { ringCodec } from '../model/codec.ts';
 import { defaultKeyOf } from '../model/key.ts';
 import { openRing, type RingConfig } from '../reader/ring.ts';
+import { Callbacks } from './callbacks.ts';
 import { RING_DEFAULTS, withJoinDefaults } from './defaults.ts';
 import { FollowedRing } from './followed-ring.ts';
 import { ForeignRingGuard, isProductInstance } from './foreign.ts';
@@ -93,14 +96,21 @@ export async function joinRing(
       hook: options.warmUp,
       timeoutMs: options.warmUpTimeoutMs,
     });
-    const own = new Deferred<OwnEntry>();
+    const callbacks = new Callbacks(runtime.log);
+    const created = new Deferred<OwnEntry>();
+    // The store may stop while the instance registers, which can take an observe period.
+    using _starting = kv.dependents?.add({
+      leave: () => created.promise.then((own) => own.withdraw()),
+      stop: () => void created.promise.then((own) => own.phases.send('stop')),
+    });
     const member = {
-      onEntry: (entry: OwnEntry) => own.resolve(entry),
+      onEntry: (entry: OwnEntry) => created.resolve(entry),
+      handsBack: true,
       ...partOf('lifecycler'),
       identity,
       tokenGenerator: options.tokenGenerator ?? derivedTokenGenerator(identity.id),
       tokensStore,
-      flush,
+      flush: flush && callbacks.track(flush),
       flushTimeoutMs,
       withholds: withholding({
         id: identity.id,
@@ -121,12 +131,10 @@ export async function joinRing(
     }
     const lifecycler = await register({ ...member, config }, kind, strategy);
     hasEnded = () => lifecycler.entry.state === 'LEAVING';
-    const joined = new FollowedRing(ring, kv, {
-      lifecycler,
-      warmUp,
-      metrics,
-      own: await own.promise,
-    });
+    const own = await created.promise;
+    if (own.phases.hasReached('stopped'))
+      throw new JoinRingError(name, { cause: new KvClosedError() });
+    const joined = new FollowedRing(ring, kv, { lifecycler, warmUp, metrics, own, callbacks });
     void guard?.watch((reason) => joined.leaveBecause(reason));
     return joined;
   } catch (error) {

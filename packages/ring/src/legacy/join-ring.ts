@@ -73,12 +73,16 @@ export async function joinWithIdentity(options: RingMembershipOptions): Promise<
         kv.memberlist?.wakeGossip?.({ toAll: true });
       },
       stop: () => {
-        own?.halt();
+        own?.phases.send('stop');
         void ring.close();
       },
     });
     void guard?.watch(leave);
-    await untilAborted(lifecycler.waitActive(waiting), own?.halted, 'waiting for ACTIVE');
+    await untilAborted(
+      lifecycler.waitActive(waiting),
+      own?.phases.signalOf('stopped'),
+      'waiting for ACTIVE',
+    );
     return { ring, lifecycler, close, [Symbol.asyncDispose]: close };
   } catch (error) {
     await close();

@@ -1,4 +1,4 @@
-import { checkOptions, onAbort, sleep, synchronous } from '@ml/runtime';
+import { checkOptions, sleep, synchronous, untilAborted } from '@ml/runtime';
 import type { RingDesc } from '../model/desc.ts';
 import type { InstanceDesc } from '../model/instance.ts';
 import type { KnownInstanceState } from '../model/instance-state.ts';
@@ -49,6 +49,7 @@ export async function startBasicLifecycler(
       state: true,
       autoForget: true,
       withholds: true,
+      handsBack: true,
       onEntry: true,
     },
     options.runtime.log,
@@ -76,18 +77,15 @@ export class BasicInstance implements Lifecycler {
   readonly #options: BasicLifecyclerOptions;
   readonly #own: OwnEntry;
   readonly #metrics: BasicMetrics;
-  /** Ends the updates of the metrics. */
-  readonly #gone = new AbortController();
   #closing: Promise<void> | undefined;
 
   constructor(options: BasicLifecyclerOptions, steps?: Steps) {
     this.#steps = steps;
     this.#options = options;
     this.#own = new OwnEntry({ ...options, undoesOthers: false });
-    onAbort(this.#own.halted, () => this.#gone.abort());
     this.#metrics = basicMetrics(options, {
       readOnly: () => this.entry.readOnly,
-      signal: this.#gone.signal,
+      signal: this.#own.phases.signalOf('left'),
     });
   }
 
@@ -104,16 +102,14 @@ export class BasicInstance implements Lifecycler {
     try {
       await this.#register();
     } catch (error) {
-      this.#gone.abort();
+      this.#own.phases.send('stop');
       throw new JoinRingError(name, { cause: error });
     }
     this.#own.startHeartbeats(config.heartbeatPeriodMs, () => this.#heartbeat());
     try {
       await this.#observe();
     } catch (error) {
-      await this.#own.stopHeartbeats();
-      if (this.shutdown.unregister) await this.#own.unregister();
-      this.#gone.abort();
+      await this.#own.inTurn(() => this.#own.withdraw());
       throw new JoinRingError(name, { cause: error });
     }
     this.#metrics.tokensToOwn.set(config.numTokens);
@@ -134,6 +130,7 @@ export class BasicInstance implements Lifecycler {
 
   close(): Promise<void> {
     this.#closing ??= this.#close();
+    this.#own.phases.send('leave');
     return this.#closing;
   }
 
@@ -174,10 +171,14 @@ export class BasicInstance implements Lifecycler {
   async #observe(): Promise<void> {
     const { runtime, config, signal } = this.#options;
     if (config.observePeriodMs === 0) return;
+    const left = this.#own.phases.signalOf('left');
     let expected: Tokens;
     do {
       expected = this.entry.tokens;
-      await sleep(runtime, config.observePeriodMs, { signal });
+      // A start that `signal` aborts withdraws, which ends the sleep.
+      const period = sleep(runtime, config.observePeriodMs, { signal: left }).catch((_left) => {});
+      await untilAborted(period, signal, 'observing the tokens');
+      if (left.aborted) return;
     } while (
       !(await this.#own.inTurn(() => this.#own.keepsTokens(expected, config.numTokens, { signal })))
     );
@@ -211,6 +212,5 @@ export class BasicInstance implements Lifecycler {
     await this.#own.leave({ announce: this.#steps === undefined, finalSleepMs: 0 });
     this.#metrics.tokensToOwn.set(0);
     this.#metrics.tokensOwned.set(0);
-    this.#gone.abort();
   }
 }

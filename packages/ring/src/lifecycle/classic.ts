@@ -1,4 +1,4 @@
-import { checkOptions, onAbort, sleep } from '@ml/runtime';
+import { checkOptions, sleep } from '@ml/runtime';
 import { UnknownInstanceError } from '../lookup/errors.ts';
 import type { RingDesc } from '../model/desc.ts';
 import type { InstanceDesc } from '../model/instance.ts';
@@ -65,7 +65,7 @@ export async function startClassicLifecycler(
   checkOptions(
     'createClassicLifecycler',
     options,
-    { ...KEY_OPTIONS, ...INSTANCE_OPTIONS, withholds: true, onEntry: true },
+    { ...KEY_OPTIONS, ...INSTANCE_OPTIONS, withholds: true, handsBack: true, onEntry: true },
     options.runtime.log,
   );
   warnOfSettings(`ring ${JSON.stringify(options.name)}`, options.config, options.runtime.log);
@@ -80,9 +80,7 @@ class ClassicInstance implements ClassicLifecycler {
   readonly #own: OwnEntry;
   readonly #readiness: Readiness;
   /** Ends joining. */
-  readonly #stop = new AbortController();
-  /** Ends the updates of the metrics. */
-  readonly #gone = new AbortController();
+  readonly #leaving: AbortSignal;
   #joining: Promise<void> = Promise.resolve();
   #joinFailure: unknown;
   /** Once an instance has been ready, it always is, unless it gives way to another process. R-43 R-51 */
@@ -93,10 +91,7 @@ class ClassicInstance implements ClassicLifecycler {
     this.#options = options;
     this.#own = new OwnEntry({ ...options, undoesOthers: true });
     this.#readiness = new Readiness(options);
-    onAbort(this.#own.halted, () => {
-      this.#stop.abort(new LifecyclerClosedError(options.name));
-      this.#gone.abort();
-    });
+    this.#leaving = this.#own.phases.signalOf('leaving');
   }
 
   get entry(): InstanceDesc {
@@ -111,12 +106,12 @@ class ClassicInstance implements ClassicLifecycler {
     const { config, name, signal } = this.#options;
     const { heartbeats } = classicMetrics(this.#options, {
       readOnly: () => this.entry.readOnly,
-      signal: this.#gone.signal,
+      signal: this.#own.phases.signalOf('left'),
     });
     try {
       await this.#register(signal);
     } catch (error) {
-      this.#gone.abort();
+      this.#own.phases.send('stop');
       throw new JoinRingError(name, { cause: error });
     }
     this.#own.startHeartbeats(config.heartbeatPeriodMs, async () => {
@@ -160,6 +155,7 @@ class ClassicInstance implements ClassicLifecycler {
 
   close(): Promise<void> {
     this.#closing ??= this.#close();
+    this.#own.phases.send('leave');
     return this.#closing;
   }
 
@@ -205,7 +201,7 @@ class ClassicInstance implements ClassicLifecycler {
   /** Takes tokens and becomes ACTIVE, unless the instance is so already. Tries until it succeeds or is closed. R-42 */
   async #join(): Promise<void> {
     const { runtime, config, name } = this.#options;
-    const { signal } = this.#stop;
+    const signal = this.#leaving;
     if (this.entry.state !== 'PENDING' || !(await this.#pause(config.joinAfterMs))) return;
     do {
       try {
@@ -222,7 +218,7 @@ class ClassicInstance implements ClassicLifecycler {
 
   /** Waits. Returns false if the lifecycler is closed meanwhile. */
   async #pause(ms: number): Promise<boolean> {
-    const { signal } = this.#stop;
+    const signal = this.#leaving;
     try {
       await sleep(this.#options.runtime, ms, { signal });
       return true;
@@ -262,7 +258,7 @@ class ClassicInstance implements ClassicLifecycler {
       const tokens = fillTokens(entry.tokens, numTokens, { ring, generator });
       return { entry: entry.with({ state, tokens }) };
     };
-    await this.#own.writeWhenAllowed('change', make, { signal: this.#stop.signal });
+    await this.#own.writeWhenAllowed('change', make, { signal: this.#leaving });
   }
 
   async #changeState(to: KnownInstanceState): Promise<void> {
@@ -274,11 +270,9 @@ class ClassicInstance implements ClassicLifecycler {
   }
 
   async #close(): Promise<void> {
-    const { config, name } = this.#options;
-    this.#stop.abort(new LifecyclerClosedError(name));
+    const { config } = this.#options;
     await this.#joining;
     const isActive = this.entry.state === 'ACTIVE';
     await this.#own.leave({ announce: isActive, finalSleepMs: config.finalSleepMs });
-    this.#gone.abort();
   }
 }

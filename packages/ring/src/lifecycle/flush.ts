@@ -8,12 +8,12 @@ const WARNING_INTERVAL_MS = 5000;
 /** Runs the program's `flush`. @throws {TimeoutError} or what it throws */
 export async function runFlush(
   { flush, flushTimeoutMs, runtime, name }: CommonLifecyclerOptions,
-  halted: AbortSignal,
+  stopped: AbortSignal,
 ): Promise<void> {
   if (!flush) return;
   const what = `the flush of ring ${JSON.stringify(name)}`;
   // A program that closes its ring after its store still gets its flush.
-  const stop = halted.aborted ? undefined : halted;
+  const stop = stopped.aborted ? undefined : stopped;
   using limit = timeoutSignal(runtime, {
     limitMs: flushTimeoutMs ?? DEFAULT_TIMEOUT_MS,
     what,

@@ -1,5 +1,5 @@
 import { KeyDeletedError } from '@ml/kv/clients';
-import { sleep, type Timer } from '@ml/runtime';
+import { onAbort, sleep, type Timer } from '@ml/runtime';
 import { RingDesc } from '../model/desc.ts';
 import { hasSameContent, InstanceDesc } from '../model/instance.ts';
 import { Tokens } from '../model/tokens.ts';
@@ -7,6 +7,7 @@ import { checkInstance } from './check-instance.ts';
 import { NotReadyError } from './errors.ts';
 import { runFlush } from './flush.ts';
 import { countLost, fillTokens, unclaimed } from './own-tokens.ts';
+import { Phases } from './phases.ts';
 import { RivalWatch } from './rival.ts';
 import { isTooFarAhead, nextStamp } from './stamp.ts';
 import { randomTokenGenerator, type TokenGenerator } from './token-generator.ts';
@@ -37,6 +38,8 @@ export type MakeChange = (
 export interface Withholding {
   /** While this is true, the entry is kept out of the ring. It returns with the same tokens. R-91 */
   readonly withholds?: (isInRing: boolean) => boolean;
+  /** Whether a process that leaves while it gives way returns the entry to one that may still run. R-51 */
+  readonly handsBack?: boolean;
   /** Gets the entry before its first write. */
   readonly onEntry?: (entry: OwnEntry) => void;
 }
@@ -54,14 +57,13 @@ export interface OwnEntryOptions extends CommonLifecyclerOptions, Withholding {
  * The entry of one instance in its ring: every write of it, its heartbeats, and its end. Both lifecyclers use it.
  */
 export class OwnEntry {
+  readonly phases: Phases = new Phases();
   readonly generator: TokenGenerator;
   readonly shutdown: ShutdownChoices;
   /** Called when {@link givesWay} has changed. */
   onRivalChange: (() => void) | undefined;
   readonly #options: OwnEntryOptions;
-  readonly #halted = new AbortController();
   #gaveWay: boolean = false;
-  #isWithdrawn: boolean = false;
   readonly #rival: RivalWatch;
   #entry: InstanceDesc;
   /** Changes that were asked for and that no write has carried yet. */
@@ -72,10 +74,6 @@ export class OwnEntry {
   /** Whether the last write has put the entry in the ring, or withheld it. Undefined before the first. */
   #isInRing: boolean | undefined;
   #returnTimer: Timer | undefined;
-  #isStopped: boolean = false;
-  #heartbeatTimer: Timer | undefined;
-  /** The heartbeat that is in progress. */
-  #heartbeat: Promise<void> | undefined;
 
   /** @throws {RingOptionsError} when an instance cannot register like this */
   constructor(options: OwnEntryOptions) {
@@ -86,6 +84,7 @@ export class OwnEntry {
     this.#entry = InstanceDesc.of({ ...identity, state: 'PENDING' });
     this.generator = options.tokenGenerator ?? randomTokenGenerator(runtime.random);
     this.shutdown = { flush: true, unregister: config.unregisterOnShutdown, clearTokens: false };
+    onAbort(this.phases.signalOf('left'), () => this.#returnTimer?.[Symbol.dispose]());
     options.onEntry?.(this);
   }
 
@@ -103,31 +102,11 @@ export class OwnEntry {
     return this.#isInRing === true;
   }
 
-  /** Aborts at {@link halt}. */
-  get halted(): AbortSignal {
-    return this.#halted.signal;
-  }
-
   /** Takes an entry with our id that a peer has sent, whether or not the merge accepts it. */
   onReceived(entry: InstanceDesc): void {
-    if (this.#rival.receive(entry) && this.isInRing && !this.#isStopped)
+    if (this.#rival.receive(entry) && this.isInRing)
       this.#heartbeatNow('writing the heartbeat failed');
     this.#reportRival();
-  }
-
-  /** Leaves the ring now, although `flush` has not ended. */
-  async withdraw(): Promise<void> {
-    if (this.#isWithdrawn) return;
-    this.#isWithdrawn = true;
-    void this.stopHeartbeats();
-    if (this.shutdown.unregister) await this.#remove();
-  }
-
-  /** Stops all writes and timers, and aborts a running `flush`. */
-  halt(): void {
-    this.#isWithdrawn = true;
-    void this.stopHeartbeats();
-    this.#halted.abort();
   }
 
   /** Runs tasks one after the other, whether or not they fail. Every write must be part of one. */
@@ -150,7 +129,7 @@ export class OwnEntry {
     const { id, addr } = this.#entry;
     let found: InstanceDesc | undefined;
     let written: InstanceDesc | undefined;
-    if (this.#isWithdrawn) return;
+    if (this.phases.hasReached('left')) return;
     const isWithheld = this.#isWithheld;
     await client.cas(
       key,
@@ -262,21 +241,15 @@ export class OwnEntry {
   startHeartbeats(periodMs: number, beat: () => Promise<void>): void {
     const { runtime } = this.#options;
     if (periodMs === 0) return;
-    this.#heartbeatTimer = runtime.timers.every(Math.max(periodMs, MIN_HEARTBEAT_PERIOD_MS), () => {
-      this.#heartbeat ??= this.#attempt('writing the heartbeat failed', () =>
-        this.inTurn(beat),
-      ).finally(() => {
-        this.#heartbeat = undefined;
+    let isBeating = false;
+    const timer = runtime.timers.every(Math.max(periodMs, MIN_HEARTBEAT_PERIOD_MS), () => {
+      if (isBeating) return;
+      isBeating = true;
+      void this.#attempt('writing the heartbeat failed', () => this.inTurn(beat)).then(() => {
+        isBeating = false;
       });
     });
-  }
-
-  /** Resolves when the last heartbeat is over. */
-  async stopHeartbeats(): Promise<void> {
-    this.#heartbeatTimer?.[Symbol.dispose]();
-    this.#isStopped = true;
-    this.#returnTimer?.[Symbol.dispose]();
-    await this.#heartbeat;
+    onAbort(this.phases.signalOf('left'), () => timer[Symbol.dispose]());
   }
 
   /**
@@ -288,16 +261,17 @@ export class OwnEntry {
     readonly finalSleepMs: number;
   }): Promise<void> {
     const { runtime, tokensStore } = this.#options;
-    if (options.announce && !this.#rival.hasEntry) {
+    const signal = this.phases.signalOf('stopped');
+    if (options.announce)
       await this.#attempt('the state LEAVING could not be written', () =>
-        this.inTurn(() => this.change((entry) => entry.with({ state: 'LEAVING' }))),
+        this.inTurn(() => this.#announce()),
       );
-    }
     if (this.shutdown.flush)
-      await this.#attempt('flushing failed', () => runFlush(this.#options, this.halted));
-    await sleep(runtime, options.finalSleepMs, { signal: this.halted }).catch((_halted) => {});
-    await this.stopHeartbeats();
-    if (this.shutdown.unregister) await this.unregister();
+      await this.#attempt('flushing failed', () => runFlush(this.#options, signal));
+    // Even a timer of 0 would never fire under a test's fake timers.
+    if (options.finalSleepMs > 0)
+      await sleep(runtime, options.finalSleepMs, { signal }).catch((_stopped) => {});
+    await this.inTurn(() => this.withdraw());
     if (this.shutdown.clearTokens) {
       await this.#attempt(
         'the stored tokens could not be deleted',
@@ -306,17 +280,33 @@ export class OwnEntry {
     }
   }
 
-  /** Takes the entry out of the ring, unless another process with our id has written it. A failure is logged. */
-  async unregister(): Promise<void> {
-    if (!this.#isWithdrawn) await this.inTurn(() => this.#remove());
-  }
-
-  async #remove(): Promise<void> {
+  /** Ends all writes, and unregisters if {@link shutdown} says so. The entry of another process stays. A failure is logged. */
+  async withdraw(): Promise<void> {
     const { client, key } = this.#options;
     const { id, addr } = this.#entry;
+    const holder = this.#holder;
+    if (!this.phases.send('withdraw') || !(this.shutdown.unregister || holder)) return;
     await this.#attempt('the instance could not be taken out of the ring', () =>
-      client.cas(key, (ring) => (ring?.get(id)?.addr === addr ? ring.delete(id) : undefined)),
+      client.cas(key, (ring = RingDesc.empty) => {
+        const found = ring.get(id);
+        if (found?.addr !== addr) return undefined;
+        if (holder === undefined) return ring.delete(id);
+        return ring.set(holder.with({ heartbeatUnixS: found.heartbeatUnixS + 1 }));
+      }),
     );
+  }
+
+  /** The entry of the process that gets the instance back when this one leaves. */
+  get #holder(): InstanceDesc | undefined {
+    return this.#options.handsBack ? this.#rival.holder : undefined;
+  }
+
+  async #announce(): Promise<void> {
+    const leaving = (entry: InstanceDesc): InstanceDesc => entry.with({ state: 'LEAVING' });
+    this.#unwritten.push(leaving);
+    // Writing it would take the keys from another process. If that one goes, a heartbeat carries the change.
+    if (this.#holder !== undefined) this.#entry = leaving(this.#entry);
+    else if (!this.#rival.hasEntry) await this.write('change');
   }
 
   #heartbeatNow(failure: string): void {
@@ -338,7 +328,7 @@ export class OwnEntry {
     const wasInRing = this.#isInRing;
     this.#isInRing = isInRing;
     this.#returnTimer?.[Symbol.dispose]();
-    if (isInRing || this.#isStopped) return;
+    if (isInRing || this.phases.hasReached('left')) return;
     if (wasInRing)
       runtime.log.warn({ ring: name }, 'the instance gives up its keys until it is ready');
     const timer = runtime.timers.every(WITHHELD_POLL_MS, () => {

@@ -65,6 +65,15 @@ export class RivalWatch {
     return this.#givesWay && [...this.#rivals.values()].some(({ heartbeats }) => heartbeats > 0);
   }
 
+  /** The last entry of the process that this one gives way to. That process may have crashed. */
+  get holder(): InstanceDesc | undefined {
+    return this.#givesWay ? this.#likeliest?.entry : undefined;
+  }
+
+  get #likeliest(): Rival | undefined {
+    return [...this.#rivals.values()].sort((a, b) => b.heartbeats - a.heartbeats)[0];
+  }
+
   /** Call it after each write. @param found what the ring held before */
   wrote(own: InstanceDesc, found: InstanceDesc | undefined): void {
     const { clock } = this.#runtime;
@@ -117,7 +126,7 @@ export class RivalWatch {
   /** @throws {NotReadyError} while this process gives way to another one */
   check(): void {
     if (!this.#givesWay) return;
-    const [rival] = [...this.#rivals.values()].sort((a, b) => b.heartbeats - a.heartbeats);
+    const rival = this.#likeliest;
     if (rival === undefined)
       throw new NotReadyError('waiting', 'its next heartbeat takes the instance over');
     const who = `instance ${JSON.stringify(rival.entry.id)} at ${rival.entry.addr}`;
