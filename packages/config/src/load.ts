@@ -50,7 +50,7 @@ export function loadConfig<S extends Section>(section: S, from: ConfigSources = 
   const flags =
     typeof argv === 'object' && 'texts' in argv
       ? argv
-      : readFlags(section, argv, { takesPositional: false });
+      : readFlags(section, argv, { takesPositional: from.allowPositional === true });
   const faults: ConfigFault[] = [...flags.faults];
   if (flags.positional.length > 0 && from.allowPositional !== true) {
     faults.push(positionalFault(flags.positional));

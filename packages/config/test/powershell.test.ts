@@ -33,3 +33,14 @@ test('only what PowerShell would split is joined', () => {
   const whole = ['--a', '.b', '-a.b', '.c', '-a=h:1', '.b', '-a', './b'];
   expect(rejoinFlags([...whole, '-a', '.b=1'])).toEqual([...whole, '-a.b=1']);
 });
+
+test.each(['./src', '../src', '.', '.env'])(
+  'the positional argument %s extends no value',
+  (path) => {
+    const argv = ['-log', '.level=warn', '-log=dist', path];
+    expect(loadConfig(options, { argv, allowPositional: true })).toMatchObject({
+      level: 'warn',
+      log: 'dist',
+    });
+  },
+);
