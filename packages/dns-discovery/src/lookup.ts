@@ -39,6 +39,8 @@ export interface LookupOptions {
 interface TrackedOptions extends LookupOptions {
   /** Gets the SRV records whose targets have no answer yet, whenever they change. */
   readonly onUnanswered?: (records: readonly SrvRecord[]) => void;
+  /** Called if the SRV records say that the service is not available. */
+  readonly onUnavailable?: () => void;
 }
 
 /**
@@ -79,6 +81,7 @@ async function lookupSrv(spec: Spec, options: TrackedOptions): Promise<LookupRes
   const all = await options.resolver.lookupSrv(spec.name, options);
   // The target "." means that the service is not available (RFC 2782).
   const usable = all.filter((record) => record.target !== '' && record.target !== '.');
+  if (all.length > 0 && usable.length === 0) options.onUnavailable?.();
   const kept = usable.slice(0, MAX_RECORDS);
   const records = options.resolver.hasSearchList === true ? kept.map(fullyQualified) : kept;
   const found =

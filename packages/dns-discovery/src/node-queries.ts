@@ -31,6 +31,12 @@ interface Search<T> {
   readonly signal: AbortSignal | undefined;
 }
 
+/** With both records and a failure, the query for one type has had no answer. */
+export interface Answer<T> {
+  readonly records: readonly T[];
+  readonly failure?: DnsQueryError;
+}
+
 type Reply<T> =
   | { readonly type: 'final'; readonly records: readonly T[] }
   | { readonly type: 'empty' }
@@ -40,25 +46,25 @@ type Reply<T> =
  * Looks a name up at the name servers, without the thread pool. A slow lookup is hedged with the later servers. Only their
  * records count then, not their "no such name": a public fallback knows no private zone. @throws {DnsQueryError}
  */
-export async function queryServers<T>(given: Search<T>): Promise<readonly T[]> {
+export async function queryServers<T>(given: Search<T>): Promise<Answer<T>> {
   const { conf } = given;
-  const result = new Deferred<readonly T[]>();
+  const result = new Deferred<Answer<T>>();
   const done = new AbortController();
-  const from = (first: number): Promise<readonly T[]> =>
+  const from = (first: number): Promise<Answer<T>> =>
     search({
       ...given,
       conf: { ...conf, servers: conf.servers.slice(first) },
       signal: done.signal,
     });
   const hedge = async (first: number): Promise<void> => {
-    const records = await from(first).catch((_reportedByTheFullSearch) => []);
-    if (records.length > 0) result.resolve(records);
+    const answer = await from(first).catch((_reportedByTheFullSearch) => ({ records: [] }));
+    if (answer.records.length > 0) result.resolve(answer);
   };
   const timers = conf.servers
     .slice(1)
     .map((_, at) => setTimeout(() => void hedge(at + 1), (at + 1) * HEDGING_DELAY_MS));
   from(0).then(
-    (records) => result.resolve(records),
+    (answer) => result.resolve(answer),
     (error) => result.reject(error),
   );
   try {
@@ -77,24 +83,21 @@ export function queryError(name: string, reason: string, cause: unknown): DnsQue
 }
 
 /** Returns the records of the first complete name that has some. Throws only if none has any and a query failed. D-28 */
-async function search<T>(options: Search<T>): Promise<readonly T[]> {
+async function search<T>(options: Search<T>): Promise<Answer<T>> {
   let failure: DnsQueryError | undefined;
   let isPartial = false;
   for (const candidate of candidateNames(options.name, options.conf)) {
     const found = await askInTurn(candidate, options);
-    if (found instanceof DnsQueryError) failure ??= found;
-    else if (found.length > 0) return found;
-    else isPartial ||= failure === undefined;
+    if (found.records.length > 0) return found;
+    failure ??= found.failure;
+    isPartial ||= failure === undefined;
   }
-  if (failure === undefined) return [];
+  if (failure === undefined) return { records: [] };
   throw new DnsQueryError(failure.hostname, failure.message, { cause: failure.cause, isPartial });
 }
 
 /** Asks server after server until each query is answered. Given all at once, Node.js would stop at the first error. D-16 */
-async function askInTurn<T>(
-  candidate: string,
-  options: Search<T>,
-): Promise<readonly T[] | DnsQueryError> {
+async function askInTurn<T>(candidate: string, options: Search<T>): Promise<Answer<T>> {
   const { name, queries, conf } = options;
   const answers = new Map<Query<T>, readonly T[]>();
   const failures = new Map<string, unknown>();
@@ -131,17 +134,15 @@ async function askInTurn<T>(
   );
   await over.promise.finally(() => clearTimeout(delay));
   const records = queries.flatMap((query) => answers.get(query) ?? []);
-  if (records.length > 0 || unanswered().length === 0 || (isFinal && failures.size === 0))
-    return records;
+  const isDenied = isFinal && records.length === 0 && failures.size === 0;
+  if (unanswered().length === 0 || isDenied) return { records };
   const reasons = [...failures].map(([server, cause]) => {
     const code = errorCode(cause);
     return `name server ${server} ${FAILURES.get(code) ?? 'gives no usable answer'} (${code})`;
   });
-  return queryError(
-    name,
-    reasons.join(', ') || 'there is no name server',
-    [...failures.values()][0],
-  );
+  const reason =
+    reasons.join(', ') || (isFinal ? 'one address family is late' : 'there is no name server');
+  return { records, failure: queryError(name, reason, [...failures.values()][0]) };
 }
 
 async function ask<T>(

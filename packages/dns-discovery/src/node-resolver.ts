@@ -5,7 +5,7 @@ import { hostname } from 'node:os';
 import { checkOptions, type Random } from '@ml/runtime';
 import { inHostsFile, needsLibc } from './name-sources.ts';
 import { getaddrinfo } from './node-getaddrinfo.ts';
-import { type Query, queryServers } from './node-queries.ts';
+import { type Answer, type Query, queryServers } from './node-queries.ts';
 import { parseResolvConf, type ResolvConf } from './resolv-conf.ts';
 import type { Resolver, SrvRecord } from './resolver.ts';
 import { orderSrv } from './srv-order.ts';
@@ -40,11 +40,11 @@ export function nodeResolver(options: NodeResolverOptions): Resolver {
   });
   return {
     hasSearchList: true,
-    async lookupAddresses(host, { signal } = {}) {
+    async lookupAddresses(host, { signal, onFamilyFailed } = {}) {
       signal?.throwIfAborted();
       const literal = host.replace(/^\[(.*)\]$/, '$1');
       if (isIP(literal) !== 0) return [literal];
-      const answers =
+      const { records, failure } =
         options.servers === undefined
           ? await systemLookup(host, options, signal)
           : await queryServers({
@@ -53,12 +53,13 @@ export function nodeResolver(options: NodeResolverOptions): Resolver {
               conf: await readConf(options),
               signal,
             });
-      return [...new Set(answers)];
+      if (failure !== undefined) onFamilyFailed?.(failure);
+      return [...new Set(records)];
     },
     async lookupSrv(name, { signal } = {}) {
       signal?.throwIfAborted();
       const conf = await readConf(options);
-      const records = await queryServers({ name, queries: [srvQuery], conf, signal });
+      const { records } = await queryServers({ name, queries: [srvQuery], conf, signal });
       return orderSrv(records, options.random);
     },
   };
@@ -82,7 +83,7 @@ async function systemLookup(
   host: string,
   options: NodeResolverOptions,
   signal: AbortSignal | undefined,
-): Promise<readonly string[]> {
+): Promise<Answer<string>> {
   const [resolvConf, nsswitchConf, hosts = ''] = await Promise.all(
     [RESOLV_CONF, '/etc/nsswitch.conf', '/etc/hosts'].map(readIfPossible),
   );
@@ -93,9 +94,9 @@ async function systemLookup(
   if ('deno' in versions || needsLibc(host, machine)) {
     // The C library finds no name with a dot at the end in the hosts file. Go does.
     const isMissed = listed.length > 0 && host.endsWith('.');
-    return await getaddrinfo(isMissed ? host.slice(0, -1) : host, signal);
+    return { records: await getaddrinfo(isMissed ? host.slice(0, -1) : host, signal) };
   }
-  if (listed.length > 0) return listed;
+  if (listed.length > 0) return { records: listed };
   const conf = confOf(resolvConf, options);
   return await queryServers({ name: host, queries: ADDRESS_QUERIES, conf, signal });
 }

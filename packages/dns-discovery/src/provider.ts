@@ -10,6 +10,7 @@ import {
   untilAborted,
 } from '@ml/runtime';
 import { DnsLookupError, DnsOptionsError } from './errors.ts';
+import { Families } from './families.ts';
 import {
   type LookupResult,
   lastKnown,
@@ -65,6 +66,8 @@ export interface ResolutionChange extends Resolution {
 /** The last results of one watch, or of `resolve()`. */
 interface Cache {
   entries: ReadonlyMap<string, Entry>;
+  /** Only for a watch. A join is content with the family that has answered. */
+  readonly families?: Families;
 }
 
 interface Limits {
@@ -81,8 +84,14 @@ interface Entry {
 }
 
 type Outcome =
-  | { readonly type: 'found'; readonly result: LookupResult; readonly srv: readonly SrvAddress[] }
-  | { readonly type: 'notFound' }
+  /** `error`: the query for one address family has failed. */
+  | {
+      readonly type: 'found';
+      readonly error: DnsLookupError | undefined;
+      readonly result: LookupResult;
+      readonly srv: readonly SrvAddress[];
+    }
+  | { readonly type: 'notFound'; readonly isUnavailable: boolean }
   /** `partial`: the addresses of the SRV targets that were answered. */
   | {
       readonly type: 'failed';
@@ -163,7 +172,8 @@ export class DnsProvider {
     limits: Limits,
     pause: () => Promise<void>,
   ): AsyncGenerator<ResolutionChange> {
-    const cache: Cache = { entries: new Map() };
+    const families = new Families(this.#runtime.clock, this.#keepLastGoodMs);
+    const cache: Cache = { entries: new Map(), families };
     let previous = { addresses: new Set<string>(), fingerprint: '' };
     this.#watches.add(cache);
     try {
@@ -188,15 +198,15 @@ export class DnsProvider {
   async #resolve(specs: readonly string[], cache: Cache, options: Limits): Promise<Resolution> {
     const given: unknown = specs;
     const names = [...new Set(typeof given === 'string' ? joinEntries(given) : specs)];
-    const outcomes = await Promise.all(names.map((spec) => this.#lookUp(spec, options)));
+    const outcomes = await Promise.all(names.map((spec) => this.#lookUp(spec, cache, options)));
     options.signal?.throwIfAborted();
     const entries = new Map<string, Entry>();
     const failures: DnsLookupError[] = [];
     const notFound: string[] = [];
     outcomes.forEach((outcome, index) => {
       const spec = names[index] ?? '';
-      if (outcome.type === 'failed') failures.push(outcome.error);
       if (outcome.type === 'notFound') notFound.push(spec);
+      else if (outcome.error !== undefined) failures.push(outcome.error);
       entries.set(spec, this.#next(spec, outcome, cache.entries.get(spec)));
     });
     cache.entries = entries;
@@ -224,30 +234,40 @@ export class DnsProvider {
     return untilAborted(this.#resolver.lookupAddresses(host, options), options.signal, LOOKUP);
   }
 
-  async #lookUp(text: string, limits: Limits): Promise<Outcome> {
+  async #lookUp(text: string, { families }: Cache, limits: Limits): Promise<Outcome> {
     const stop = new AbortController();
     const { signal } = stop;
     using _aborted = onAbort(limits.signal, ({ reason }) => stop.abort(reason));
     using _late = onAbort(limits.deadline, ({ reason }) => stop.abort(reason));
     const srv: SrvAddress[] = [];
     let unanswered: readonly SrvRecord[] | undefined;
+    let error: DnsLookupError | undefined;
+    let isUnavailable = false;
+    const resolver = families?.around(this.#resolver, (cause) => {
+      error = new DnsLookupError(text, cause);
+    });
     const onSrv = (found: SrvAddress): void => void srv.push(found);
     try {
       if (isDynamic(text)) this.#metrics?.lookups.inc();
       const found = trackedLookup(parseSpec(text), {
-        resolver: this.#resolver,
+        resolver: resolver ?? this.#resolver,
         signal,
         onSrv,
+        onUnavailable: () => {
+          isUnavailable = true;
+        },
         onUnanswered: (records) => {
           unanswered = records;
         },
       });
       // A custom resolver may ignore the signal.
       const result = await untilAborted(found, isDynamic(text) ? signal : undefined, LOOKUP);
-      return result.addresses.length === 0 ? { type: 'notFound' } : { type: 'found', result, srv };
+      if (result.addresses.length === 0) return { type: 'notFound', isUnavailable };
+      if (error !== undefined) this.#metrics?.failures.inc();
+      return { type: 'found', result, srv, error };
     } catch (cause) {
       if (limits.signal?.aborted !== true) this.#metrics?.failures.inc();
-      const error = new DnsLookupError(text, cause);
+      error = new DnsLookupError(text, cause);
       return { type: 'failed', error, partial: srv, unanswered };
     }
   }
@@ -257,6 +277,8 @@ export class DnsProvider {
     switch (outcome.type) {
       case 'found': {
         const { addresses, ambiguousPorts, dropped } = outcome.result;
+        if (outcome.error !== undefined)
+          this.#limitedLog.warn({ entry: spec, err: outcome.error }, 'dns lookup failed', spec);
         if (dropped > 0) log.warn({ entry: spec, dropped }, 'dns answer cut: too many records');
         if (ambiguousPorts.length > 1 && String(ambiguousPorts) !== String(last?.ambiguousPorts)) {
           log.warn(
@@ -269,7 +291,7 @@ export class DnsProvider {
         return { addresses, srv, ambiguousPorts, goodAt: clock.now() };
       }
       case 'notFound':
-        return this.#keep(spec, last);
+        return this.#keep(spec, outcome.isUnavailable ? undefined : last);
       case 'failed': {
         const kept = last?.addresses.length ?? 0;
         const fields = { entry: spec, err: outcome.error, kept };

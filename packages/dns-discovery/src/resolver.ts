@@ -19,7 +19,11 @@ export interface Resolver {
   /** The IPv4 and IPv6 addresses of a host name. Those of an IP are itself. */
   lookupAddresses(
     host: string,
-    options: { readonly signal?: AbortSignal },
+    options: {
+      readonly signal?: AbortSignal;
+      /** Called before a result that lacks one address family because its query failed. A resolver need not call it. */
+      readonly onFamilyFailed?: (error: unknown) => void;
+    },
   ): Promise<readonly string[]>;
   /** The SRV records of a name, sorted by priority. Those with the same priority come in random order, by their weight. */
   lookupSrv(
