@@ -317,7 +317,7 @@ test.each([
 );
 
 test.each([
-  [{ mode: 'observe' }, /mode is the string observe; use "member" or "observer"/],
+  [{ mode: 'observe' }, /mode is the string observe; use "member" or "observer".* takes keys/],
   [{ lifecycler: 'Classic' }, /lifecycler is the string Classic/],
   [{ joinForeign: 'true' }, /joinForeign is the string true/],
   [{ metrics: false }, /^$/],

@@ -22,10 +22,27 @@ export function encodable(type: Type, message: object, path: string = type.name)
     if (field.repeated && Array.isArray(given)) copy[field.name] = given.map(convert);
     else if (!field.map && !field.repeated) copy[field.name] = convert(given);
     else if (field.map && isObject(given) && isPlain(given, at))
-      copy[field.name] = Object.fromEntries(
-        Object.entries(given).map(([key, value]) => [key, convert(value)]),
-      );
+      copy[field.name] = mapValues(given, convert);
     else copy[field.name] = given;
+  }
+  return copy;
+}
+
+/** A copy for `verify()` of protobufjs 7, which refuses the enum values of a newer type although `decode()` keeps them. */
+export function withKnownEnums(type: Type, message: object): object {
+  const copy: Record<string, unknown> = { ...message };
+  for (const field of type.fieldsArray) {
+    const { resolvedType: inner, name } = field.resolve();
+    const held = copy[name];
+    if (inner === null || held === undefined) continue;
+    const known = (value: unknown): unknown => {
+      if ('fields' in inner) return isObject(value) ? withKnownEnums(inner, value) : value;
+      return typeof value === 'number' && (value | 0) === value
+        ? Object.values(inner.values)[0]
+        : value;
+    };
+    if (Array.isArray(held)) copy[name] = held.map(known);
+    else copy[name] = field.map && isObject(held) ? mapValues(held, known) : known(held);
   }
   return copy;
 }
@@ -114,6 +131,10 @@ function warnOfStrayField(type: Type, message: object, path: string): void {
 function messageTypeOf(field: Field): Type | undefined {
   const { resolvedType } = field.resolve();
   return resolvedType !== null && 'fields' in resolvedType ? resolvedType : undefined;
+}
+
+function mapValues(map: object, convert: (value: unknown) => unknown): object {
+  return Object.fromEntries(Object.entries(map).map(([key, value]) => [key, convert(value)]));
 }
 
 function isObject(value: unknown): value is object {

@@ -4,7 +4,7 @@ import protobuf, { type Type } from 'protobufjs';
 import { CodecError, KvOptionsError } from '../errors.ts';
 import type { Codec } from './codec.ts';
 import type { Mergeable, MergeOutcome } from './mergeable.ts';
-import { encodable, makeLongsComparable } from './message-fields.ts';
+import { encodable, makeLongsComparable, withKnownEnums } from './message-fields.ts';
 import { protobufCodec } from './protobuf.ts';
 
 export interface MessageCodecOptions<T> {
@@ -74,7 +74,7 @@ export function messageCodec<T extends object = Record<string, unknown>>(
       skipUnchanged: true,
       ...(maxValueBytes !== undefined && { maxValueBytes }),
     }),
-    of: (fields) => new EncodedMessage(settings, encode(options, fields, [])),
+    of: (fields) => new EncodedMessage(settings, encode(settings, fields, [])),
   };
 }
 
@@ -159,7 +159,7 @@ function ownValue<T extends object>(value: MessageValue<T>): EncodedMessage<T> {
 
 /** @throws {CodecError} */
 function encode(
-  { id, type }: Pick<MessageCodecOptions<object>, 'id' | 'type'>,
+  { id, type, keepsUnknowns }: Omit<Settings<object>, 'merge'>,
   fields: object,
   unknowns: readonly Uint8Array[],
 ): Uint8Array {
@@ -167,7 +167,7 @@ function encode(
     const stray = Object.keys(fields).find((name) => !Object.hasOwn(type.fields, name));
     if (stray !== undefined) throw new TypeError(`it has no field ${stray}`);
     const message = encodable(type, fields);
-    const problem = type.verify(message);
+    const problem = type.verify(keepsUnknowns ? message : withKnownEnums(type, message));
     if (problem !== null) throw new TypeError(problem);
     return type.encode(Object.assign(message, { $unknowns: unknowns })).finish();
   } catch (cause) {

@@ -126,7 +126,7 @@ export class MemberlistKv implements AsyncDisposable {
   }
 
   /** Plain JSON values, which need no codec. They are those of `ml-server`'s HTTP API. @throws {KvOptionsError} */
-  values<T = unknown>(options: ValuesOptions<T> = {}): Values<T> {
+  values<T = unknown, Input = never>(options: ValuesOptions<T, Input> = {}): Values<T, Input> {
     return this.#member.values.view(options);
   }
 

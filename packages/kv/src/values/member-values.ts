@@ -79,7 +79,7 @@ export class MemberValues {
   }
 
   /** @throws {KvOptionsError} */
-  view<T>(options: ValuesOptions<T>): Values<T> {
+  view<T, Input>(options: ValuesOptions<T, Input>): Values<T, Input> {
     checkOptions('values', options, OPTIONS, { refuse: refuseOption });
     const { kv, store, lifecycle, log } = this.#options;
     this.#source ??= {
@@ -95,7 +95,7 @@ export class MemberValues {
       waitingFor: () => this.#waitingFor(),
       known: (signal) => this.#known(signal),
     };
-    return new ValuesView(this.#source, options);
+    return new ValuesView<T>(this.#source, options);
   }
 
   /** Call it before the member gossips. @throws {ValuesFileError} */

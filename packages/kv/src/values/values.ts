@@ -25,11 +25,16 @@ import type { ValuesSaver } from './saver.ts';
 import type { ValueIndex } from './value-index.ts';
 
 /** Options of `kv.values()`. */
-export interface ValuesOptions<T> {
+export interface ValuesOptions<T, Input = never> {
   /** Put before each key that is given, and taken off each that is returned. Default: none. */
   readonly prefix?: string | undefined;
   /** Types the values. One that it refuses cannot be written, and reads as absent. Default: any JSON. */
-  readonly schema?: ValueSchema<T> | undefined;
+  readonly schema?:
+    | ValueSchema<T>
+    | (ValueSchema<T> & {
+        readonly '~standard': { readonly types?: { readonly input: Input } | undefined };
+      })
+    | undefined;
 }
 
 /** What {@link Values.watch} yields. */
@@ -60,7 +65,7 @@ const WRITE_OPTIONS = { signal: true, durable: optionRules.boolean };
  * JSON values that all members share. The last write wins. Each call but `setDefault()` waits until this member has the
  * cluster's values. All throw {@link KvClosedError} once the store is closed.
  */
-export interface Values<T = unknown> {
+export interface Values<T = unknown, Input = never> {
   /** Why calls wait, as a sentence for people; `undefined` if they do not. */
   readonly waitingFor: string | undefined;
   /** The value of a key; `undefined` if there is none. */
@@ -73,9 +78,10 @@ export interface Values<T = unknown> {
   /**
    * Writes a value that loses against every `set()` and `delete()` on any member, earlier or later. It thus need not wait
    * for the join, unless it is `durable`. To change a default, use `set()`.
+   * @param value may have the input type of a Standard Schema such as zod's, and so omit the fields that have defaults
    * @throws as {@link set}
    */
-  setDefault(key: string, value: T, options?: WriteOptions): Promise<void>;
+  setDefault(key: string, value: T | Input, options?: WriteOptions): Promise<void>;
   /**
    * Deletes a value, and returns whether this member had one. An earlier write that has not arrived yet is deleted when it
    * does. The key can be written again at once.
@@ -121,7 +127,7 @@ export class ValuesView<T> implements Values<T> {
   readonly #prefix: string;
   readonly #schema: ValueSchema<T> | undefined;
 
-  constructor(source: ValuesSource, { prefix = '', schema }: ValuesOptions<T>) {
+  constructor(source: ValuesSource, { prefix = '', schema }: ValuesOptions<T, unknown>) {
     this.#source = source;
     this.#prefix = prefix;
     this.#schema = schema;
@@ -147,7 +153,7 @@ export class ValuesView<T> implements Values<T> {
     await saver?.flush(options?.signal);
   }
 
-  async setDefault(key: string, value: T, options?: WriteOptions): Promise<void> {
+  async setDefault(key: string, value: unknown, options?: WriteOptions): Promise<void> {
     const name = this.#nameOf('setDefault', key);
     const json = this.#checkedJson(name, value);
     const saver = this.#saverFor('setDefault', options);
@@ -268,7 +274,7 @@ export class ValuesView<T> implements Values<T> {
   }
 
   /** @throws {InvalidKeyError | InvalidValueError} */
-  #checkedJson(name: string, value: T): string {
+  #checkedJson(name: string, value: unknown): string {
     checkValueKey(name);
     const json = jsonOfValue(name, value);
     try {

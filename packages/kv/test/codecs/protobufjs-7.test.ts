@@ -35,3 +35,20 @@ test('a map with 64-bit keys can be read and written again', async () => {
   const names = { 5: 'a', '-7': 'b', '9007199254740993': 'c' };
   expect({ ...codec.of({ n: 1, names }).with({ n: 2 }).message.names }).toEqual(names);
 });
+
+test.each([
+  ['picks', (a, b) => (b.n > a.n ? b : a)],
+  ['builds', (a, b) => ({ ...(b.n > a.n ? b : a), n: a.n | b.n })],
+])('a new enum value survives with() and a merge that %s a message', async (_, merge) => {
+  const { messageCodec } = await import('../../src/protobufjs.ts');
+  const [older, newer] = ['', 'B = 1;'].map((more) => {
+    const { root } = protobuf.parse(`syntax = "proto3"; enum E { A = 0; ${more} }
+      message M { uint32 n = 1; E one = 2; repeated E list = 3; map<string, E> named = 4; M inner = 5; }`);
+    return messageCodec({ id: 'm', type: root.lookupType('M'), merge });
+  });
+  const enums = { one: 1, list: [0, 1], named: { x: 1 }, inner: { one: 1 } };
+  const received = older.decode(newer.encode(newer.of({ n: 2, ...enums })));
+  const { value } = older.of({ n: 1 }).merge(received, { localCas: false, nowUnixMs: 0 });
+  expect(newer.decode(older.encode(value.with({ n: 4 }))).message).toMatchObject(enums);
+  expect(() => older.of({ one: 'B' })).toThrow('enum value expected');
+});

@@ -87,7 +87,7 @@ test('calls that wait for the join keep their order, also against one that comes
   const aborted = values.set(0, 'aborted', { signal: stop.signal });
   stop.abort();
   await expect(aborted).rejects.toThrow('aborted');
-  void cluster.nodes[0].kv.memberlist.join(`${ip}:${PORT}`);
+  calls.push(cluster.nodes[0].kv.memberlist.join(`${ip}:${PORT}`));
   while (values.waitingFor !== undefined) await run(1);
   await cluster.settle(Promise.all([...calls, values.set(9, 4)]));
   expect((await values.list()).map(({ key, value }) => `${key}=${value}`).join()).toBe(

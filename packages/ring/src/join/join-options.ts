@@ -10,7 +10,10 @@ const OPTIONS: OptionNames<JoinRingOptions> = {
   kv: true,
   name: true,
   key: true,
-  mode: [(value: unknown) => value === 'member' || value === 'observer', '"member" or "observer"'],
+  mode: [
+    (value: unknown) => value === 'member' || value === 'observer',
+    '"member" or "observer". This instance joins as a member, and takes keys',
+  ],
   instance: [isRecord, 'an object'],
   lifecycler: [
     (value: unknown) => value === 'basic' || value === 'classic',
