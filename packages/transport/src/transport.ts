@@ -47,14 +47,14 @@ export interface Stream extends AsyncDisposable {
 export interface ClosableStream extends Stream {
   /**
    * A lingering close: half-closes, then discards input until the peer closes too, is silent for 5 s, or 30 s have passed.
-   * `await using` does not linger. Await the writes first: pending ones are lost. Idempotent.
+   * `await using` does not linger. Await the writes first: a pending one resets the stream. Idempotent.
    */
   close(): Promise<void>;
 }
 
 /**
  * Receives packets and streams. The functions are called synchronously. If one throws or rejects, the error is logged and
- * its stream is closed.
+ * its stream is reset, unless it was already closed for writing.
  */
 export interface TransportHandler<S extends Stream = Stream> {
   onPacket(packet: Packet): void;
@@ -107,8 +107,8 @@ export interface PeerConnection extends Disposable {
 
 /** Carries packets over persistent connections. Ids tell apart the processes that have had one address. T-53 */
 export interface PersistentConnections {
-  /** Accepts such connections from now on. */
-  start(ownId: string): void;
+  /** Accepts such connections from now on. @param onLost gets an added member whose connection has ended or cannot be opened */
+  start(ownId: string, onLost?: (address: Address) => void): void;
   /** Uses them for packets to this member. It must support them: dskit logs an error for each attempt. */
   add(address: Address, id: string): PeerConnection;
   /** Tells the added members this process's event-loop lag. Call it in each long turn, and with 0 afterwards. */

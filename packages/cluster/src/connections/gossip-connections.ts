@@ -12,7 +12,7 @@ export function exceptTo(
   hasMessages: (address: Address) => boolean,
 ): PersistentConnections {
   return {
-    start: (id) => connections.start(id),
+    start: (id, onLost) => connections.start(id, onLost),
     add: (address, id) => (hasMessages(address) ? NOT_CONNECTED : connections.add(address, id)),
     reportLag: (lagMs) => connections.reportLag(lagMs),
   };

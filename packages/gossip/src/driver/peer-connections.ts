@@ -1,27 +1,43 @@
 import type { Address, PeerConnection, Transport } from '@ml/transport';
 import { PERSISTENT_PROTOCOL_MIN } from '../core/identity.ts';
 import type { Member, MemberEvent } from '../events.ts';
+import type { Joining } from '../join/joining.ts';
 
 /** Keeps the transport connected to the live members that support it, and tells what it hears of them. G-77 */
 export class PeerConnections {
   readonly #transport: Transport;
   readonly #name: string;
   readonly #label: string;
+  readonly #joining: Joining | undefined;
   readonly #peers = new Map<string, PeerConnection>();
 
-  constructor(transport: Transport, self: { readonly name: string; readonly label: string }) {
+  constructor(
+    transport: Transport,
+    self: { readonly name: string; readonly label: string },
+    joining?: Joining,
+  ) {
     this.#transport = transport;
     this.#name = self.name;
     this.#label = self.label;
-    transport.connections?.start(this.#idOf(self.name));
+    this.#joining = joining;
+    transport.connections?.start(this.#idOf(self.name), (at) => joining?.onContact?.(at, 'lost'));
   }
 
   follow(event: MemberEvent): void {
     const { connections } = this.#transport;
-    if (connections === undefined || !('member' in event)) return;
+    if (!('member' in event)) return;
     const { name, address, state, protocol } = event.member;
     if (name === this.#name) return;
     const isLive = state === 'alive' || state === 'suspect';
+    // A suspect whose connection stands is only slow, and a full state would slow it more.
+    if (
+      event.type === 'died' ||
+      (event.type === 'suspected' && this.heardAt(address, name) === undefined)
+    )
+      this.#joining?.onContact?.(address, 'silent');
+    else if (event.type === 'left') this.#joining?.onContact?.(address, 'lost');
+    else if (state === 'alive') this.#joining?.onContact?.(address, 'found');
+    if (connections === undefined) return;
     if (!isLive || protocol.pMin !== PERSISTENT_PROTOCOL_MIN) {
       this.#peers.get(name)?.[Symbol.dispose]();
       this.#peers.delete(name);

@@ -4,11 +4,10 @@ import { type Address, formatAddress, parseAddress } from '@ml/transport';
 import type { Member } from '../events.ts';
 import { isLoopbackHost } from './address.ts';
 import type { Joiner, JoinerOptions } from './joiner.ts';
+import type { Contact } from './joining.ts';
+import { SoleSeed } from './sole-seed.ts';
 
-/**
- * The `rejoinMissingIntervalMs` of `joinMemberlist`, `joinKv` and `joinCluster`. A sole seed that restarts knows nobody until
- * then.
- */
+/** The `rejoinMissingIntervalMs` of `joinMemberlist`, `joinKv` and `joinCluster`. */
 export const REJOIN_INTERVAL_MS = 10_000;
 /** The time between two joins of missing members differs by this part, so that members do not all join at once. */
 const JITTER = 0.1;
@@ -42,6 +41,9 @@ export class Rejoiner implements Disposable {
   readonly #joiner: Joiner;
   readonly #member: RejoiningMember;
   readonly #timers: Disposable[] = [];
+  readonly #soleSeed: SoleSeed;
+  /** As of the last lookup. */
+  #seeds: readonly string[] | undefined;
   #isRejoining: boolean = false;
   #isJoiningMissing: boolean = false;
   /** How many addresses have answered the last {@link #joinMissing}. */
@@ -51,6 +53,14 @@ export class Rejoiner implements Disposable {
     this.#options = options;
     this.#joiner = joiner;
     this.#member = member;
+    this.#soleSeed = new SoleSeed(options, async () => {
+      this.#seeds ??= (await joiner.lookUp({ signal: options.signal })).addresses;
+      return new Map(this.#seeds.map((seed) => [this.#asAdvertised(seed), seed]));
+    });
+  }
+
+  onContact(address: Address, contact: Contact): void {
+    if (this.#isJoiningMissing) this.#soleSeed.onContact(formatAddress(address), contact);
   }
 
   /** Call it when the first join has ended. */
@@ -118,6 +128,7 @@ export class Rejoiner implements Disposable {
     const { runtime, signal, members, onRejoined } = this.#options;
     const { addresses, failures } = await this.#joiner.lookUp({ signal });
     throwIfAborted(signal, 'rejoining the cluster');
+    this.#seeds = addresses;
     for (const err of failures) runtime.log.debug({ err }, 'join address cannot be looked up');
     const known = new Set(members().map(({ address }) => formatAddress(address)));
     if (this.#member.lacksState()) {

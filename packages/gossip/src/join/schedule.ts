@@ -3,8 +3,9 @@ import { type Address, formatAddress } from '@ml/transport';
 import { isAlone } from './alone.ts';
 import { FastJoinError } from './errors.ts';
 import { Joiner, type JoinFailure, SLOW_SEED_MS } from './joiner.ts';
-import type { Joining, JoiningMember, Occupant } from './joining.ts';
+import type { Contact, Joining, JoiningMember, Occupant } from './joining.ts';
 import { Rejoiner, type RejoinOptions } from './rejoiner.ts';
+import { REDIAL_MS } from './sole-seed.ts';
 import {
   FIRST_MEMBER_GRACE_MS,
   type JoinFacts,
@@ -123,6 +124,10 @@ export class JoinSchedule implements Joining {
     return (this.#hasStarted || this.#isSettled) && this.state.type !== 'unknown';
   }
 
+  onContact(address: Address, contact: Contact): void {
+    this.#rejoiner.onContact(address, contact);
+  }
+
   onCompleteAnswer(): void {
     this.#isSettled ||= this.#hasMetPeer;
   }
@@ -230,6 +235,9 @@ export class JoinSchedule implements Joining {
     const { runtime, seeds, signal, members, mayBeUnlisted = false } = this.#options;
     const member = this.#member;
     if (member === undefined) return;
+    // It may be the sole seed of members that are about to dial it.
+    if (this.#entries.length === 1 && !mayBeUnlisted)
+      await sleep(runtime, 1.5 * REDIAL_MS, { signal });
     let hasForeignSeed = false;
     const surroundings = {
       own: member.address,

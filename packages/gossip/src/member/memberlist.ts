@@ -102,7 +102,7 @@ export async function createMemberlist(given: AnyOptions): Promise<Memberlist> {
   const log = options.runtime.log.child({ component: 'memberlist' });
   const runtime = { clock, timers, random, log };
   const limitedLog = new LimitedLog(runtime, { intervalMs: LOG_INTERVAL_MS });
-  const peers = new PeerConnections(transport, { name, label: config.label });
+  const peers = new PeerConnections(transport, { name, label: config.label }, joining);
   const core = new GossipCore({
     name,
     address: transport.advertised,

@@ -34,6 +34,7 @@ export interface PeerContext extends Pick<ConnectionContext, 'settings' | 'runti
   readonly acceptedFrom: (id: string) => Connection | undefined;
   /** Sends a packet on a connection of its own. */
   readonly sendAlone: (to: Address, packet: Uint8Array) => void;
+  readonly onLost: ((address: Address) => void) | undefined;
   readonly onDisposed: (peer: Peer) => void;
 }
 
@@ -178,6 +179,8 @@ export class Peer implements PeerConnection {
     const onFailed = (): void => {
       if (connection === undefined || this.#dialled !== connection) return;
       this.#isReachable = isConnected;
+      // A member that hangs up before its hello runs, and only has no room for the connection.
+      if (!isConnected || connection.peerId === this.id) this.#context.onLost?.(this.address);
       if (connection.isResumable && this.#timeout !== undefined) this.#replace(connection);
       else this.#hangUp();
       if (this.#dialled === undefined) this.#drained?.resolve();

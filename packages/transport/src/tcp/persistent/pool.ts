@@ -52,13 +52,14 @@ export class ConnectionPool implements PersistentConnections {
     return this.#dialled.size + this.#accepted.size;
   }
 
-  start(id: string): void {
+  start(id: string, onLost?: (address: Address) => void): void {
     const { settings, runtime, advertised, sendAlone } = this.#context;
     const hello = encodeFrame({ type: 'hello', address: advertised, id });
     this.#peerContext = {
       settings,
       runtime,
       sendAlone,
+      onLost,
       random: runtime.random.fork('redial'),
       greeting: concatBytes([Uint8Array.of(PERSISTENT_TYPE), hello]),
       dial: (to, events) => this.#dial(to, events),
@@ -113,7 +114,9 @@ export class ConnectionPool implements PersistentConnections {
         limit[Symbol.dispose]();
         this.#accepted.delete(connection);
         const isNewest = this.#acceptedById.get(id()) === connection;
-        if (isNewest && !this.#peersById.has(id())) this.#acceptedById.delete(id());
+        const peer = this.#peersById.get(id());
+        if (isNewest && peer) this.#peerContext?.onLost?.(peer.address);
+        else if (isNewest) this.#acceptedById.delete(id());
       },
     });
     this.#accepted.add(connection);
