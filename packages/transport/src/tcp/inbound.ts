@@ -301,6 +301,7 @@ export class Inbound implements ListenerEvents {
     if (this.#streams.gossip.size >= this.#settings.maxInboundStreams) {
       this.#metrics.rejected.labels({ reason: 'streams' }).inc();
       this.#warn(socket.remote, { reason: 'streams' }, 'inbound connection turned away');
+      socket.reset?.();
       socket.destroy();
       return;
     }

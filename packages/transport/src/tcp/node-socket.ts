@@ -88,6 +88,10 @@ export class NodeTcpSocket implements TcpSocket {
     this.#socket.destroy();
   }
 
+  reset(): void {
+    resetSocket(this.#socket);
+  }
+
   #onData({ buffer, byteOffset, byteLength }: Buffer): void {
     // Not the Buffer itself, whose slice() does not copy, unlike that of a Uint8Array.
     this.#events?.onData?.(new Uint8Array(buffer, byteOffset, byteLength));
@@ -117,4 +121,16 @@ export class NodeTcpSocket implements TcpSocket {
         return 'broken';
     }
   }
+}
+
+/** Closes a connection with a TCP reset, unless all its bytes and its end are already on their way. */
+export function resetSocket(socket: Socket): void {
+  const isFinished = socket.destroyed || (socket.writableEnded && socket.writableLength === 0);
+  if (!isFinished) {
+    // resetAndDestroy() refuses a TLS socket, and no public property leads to the TCP handle that destroy() closes.
+    const tcp = Reflect.get(socket, '_handle')?._parent;
+    if (!('encrypted' in socket)) socket.resetAndDestroy();
+    else if (typeof tcp?.reset === 'function') tcp.close = tcp.reset;
+  }
+  socket.destroy();
 }

@@ -12,6 +12,7 @@ import { formatAddress } from '../address.ts';
 import { TlsConfigError, TlsHandshakeError } from '../errors.ts';
 import type { Address } from '../transport.ts';
 import type { Security, Supervisor } from './node-security.ts';
+import { resetSocket } from './node-socket.ts';
 import { credentialsExpiryUnixMs, faultsOf } from './node-tls-faults.ts';
 import { type Credentials, parseCredentials, readTlsFiles } from './node-tls-files.ts';
 import { hasName, nameMismatch, sniOf } from './node-tls-names.ts';
@@ -166,7 +167,7 @@ export class NodeTls implements Security {
       { remote: formatAddress(remote) },
       'closed a connection: the CA that issued the certificate of the peer is no longer trusted',
     );
-    socket.destroy();
+    resetSocket(socket);
   }
 
   #reload(): void {

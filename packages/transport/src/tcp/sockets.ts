@@ -38,6 +38,8 @@ export interface TcpSocket {
   resetError?(): Error | undefined;
   /** Closes the connection at once. Bytes that were not sent are lost. */
   destroy(): void;
+  /** As {@link destroy}, but the peer reads an error instead of the end. */
+  reset?(): void;
 }
 
 /** What happens on a listener. */

@@ -153,6 +153,12 @@ export class TcpStream implements ClosableStream {
   destroy(why?: string): void {
     this.#whyCut ??= why;
     this.#dispose();
+    this.#cut();
+  }
+
+  /** The peer must not take a part of the bytes for all of them. */
+  #cut(): void {
+    if (this.#writeEnd === undefined || this.#pendingWrites > 0) this.#socket.reset?.();
     this.#socket.destroy();
   }
 
@@ -183,7 +189,7 @@ export class TcpStream implements ClosableStream {
       using _limit = this.#timers.after(CLOSE_LIMIT_MS, () => this.#socket.destroy());
       await this.closeWrite();
     }
-    this.#socket.destroy();
+    this.#cut();
   }
 
   #onData(chunk: Uint8Array): void {

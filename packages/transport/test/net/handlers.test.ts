@@ -22,8 +22,10 @@ test.each([
   if (kind === 'packet') {
     transport.sendPacket(transport.advertised, 'hello');
   } else {
-    const { source } = await transport.dial(transport.advertised, { timeoutMs: 0 });
-    expect(await source[Symbol.asyncIterator]().next()).toMatchObject({ done: true });
+    const read = transport
+      .dial(transport.advertised)
+      .then(({ source }) => source[Symbol.asyncIterator]().next());
+    await expect(read).rejects.toThrow('ECONNRESET');
   }
   await until(() => log.lines.length > 0);
   expect(log.lines).toMatchObject([

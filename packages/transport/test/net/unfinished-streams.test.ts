@@ -1,0 +1,73 @@
+import { Deferred } from '@ml/runtime';
+import { describe, expect, onTestFinished, test } from 'vitest';
+import { listen } from '../../src/node.ts';
+
+const PART = new Uint8Array(10_000);
+
+/** Both ends of a stream, each with its transport. The handler ends as `handled` does. */
+async function connect(secret) {
+  const open = () => listen({ host: '127.0.0.1', port: 0, secret });
+  const [client, server] = [await open(), await open()];
+  onTestFinished(() => Promise.all([client.close(), server.close()]));
+  const [accepted, handled] = [new Deferred(), new Deferred()];
+  const onStream = (stream) => {
+    accepted.resolve(stream);
+    return handled.promise;
+  };
+  await server.listen({ onPacket: () => {}, onStream });
+  const dialler = { transport: client, stream: await client.dial(server.advertised) };
+  return { dialler, acceptor: { transport: server, stream: await accepted.promise }, handled };
+}
+
+async function bytesOf({ source }) {
+  let bytes = 0;
+  for await (const chunk of source) bytes += chunk.length;
+  return bytes;
+}
+
+const writeMuch = (stream) => void stream.write(new Uint8Array(16 * 2 ** 20)).catch(() => {});
+
+describe.each([
+  ['TCP', undefined],
+  ['TLS', 'Vq3kR8xZp1Lm7TgYc5Hn0WsJd9BfEu2A'],
+])('over %s', (_, secret) => {
+  test('the reader of a handler that throws gets an error', async () => {
+    const { dialler, acceptor, handled } = await connect(secret);
+    await acceptor.stream.write(PART);
+    handled.reject(new RangeError('of the handler'));
+    await expect(bytesOf(dialler.stream)).rejects.toThrow('the connection broke');
+  });
+
+  describe.each([
+    ['dialler', 'acceptor'],
+    ['acceptor', 'dialler'],
+  ])('when the %s writes', (writer, reader) => {
+    const readAfter = async (stop) => {
+      const ends = await connect(secret);
+      await ends[writer].stream.write(PART);
+      await stop(ends[writer]);
+      return await bytesOf(ends[reader].stream);
+    };
+
+    test.each([
+      ['closes its transport', ({ transport }) => transport.close()],
+      ['closes during a write', ({ stream }) => Promise.all([writeMuch(stream), stream.close()])],
+      [
+        'half-closes and closes during a write',
+        ({ stream }) => Promise.all([writeMuch(stream), stream.closeWrite(), stream.close()]),
+      ],
+    ])('and %s, the reader gets an error', async (_name, stop) => {
+      await expect(readAfter(stop)).rejects.toThrow('the connection broke');
+    });
+
+    test.each([
+      ['disposes of the stream', ({ stream }) => stream[Symbol.asyncDispose]()],
+      [
+        'half-closes before its transport closes',
+        ({ stream, transport }) => Promise.all([stream.closeWrite(), transport.close()]),
+      ],
+    ])('and %s, the reader gets all and the end', async (_name, stop) => {
+      expect(await readAfter(stop)).toBe(PART.length);
+    });
+  });
+});
