@@ -128,9 +128,11 @@ export function resetSocket(socket: Socket): void {
   const isFinished = socket.destroyed || (socket.writableEnded && socket.writableLength === 0);
   if (!isFinished) {
     // resetAndDestroy() refuses a TLS socket, and no public property leads to the TCP handle that destroy() closes.
-    const tcp = Reflect.get(socket, '_handle')?._parent;
+    const handle = Reflect.get(socket, '_handle');
+    const tcp = handle?._parent;
     if (!('encrypted' in socket)) socket.resetAndDestroy();
     else if (typeof tcp?.reset === 'function') tcp.close = tcp.reset;
+    else handle?.terminate?.(); // Bun
   }
   socket.destroy();
 }

@@ -44,6 +44,9 @@ describe.each([
   ])('when the %s writes', (writer, reader) => {
     const readAfter = async (stop) => {
       const ends = await connect(secret);
+      // The kernel itself resets a socket that closes with unread input, such as TLS session tickets.
+      await ends[reader].stream.write('request');
+      await ends[writer].stream.source[Symbol.asyncIterator]().next();
       await ends[writer].stream.write(PART);
       await stop(ends[writer]);
       return await bytesOf(ends[reader].stream);

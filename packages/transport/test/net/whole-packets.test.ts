@@ -32,4 +32,5 @@ test('a packet arrives once, however much of it is there when it is first read',
   const received = [];
   for await (const chunk of member.streams[0].source) received.push(...chunk);
   expect(received).toEqual([7, 8]);
+  await member.streams[0].close();
 });
