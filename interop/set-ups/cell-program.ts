@@ -1,4 +1,5 @@
-// Runs one cell in namespaces of its own: starts one member, then three, kills two and stops the last. Prints an Outcome.
+// Runs one cell in namespaces of its own: starts one member, then three, restarts the first after a stop and after a crash,
+// kills the other two and stops it. Prints an Outcome.
 import { setTimeout as delay } from 'node:timers/promises';
 
 import { assert } from '@ml/runtime';
@@ -9,10 +10,10 @@ import { buildNetwork } from './network.ts';
 import { containerIp, SET_UPS } from './table.ts';
 
 /** Beyond the longest wait of a start, which is a minute. */
-const ANSWER_LIMIT_MS = 70_000;
+const ANSWER_LIMIT_MS = 80_000;
 /** A member finds that it is unreachable within this time. */
 const WATCH_MS = 30_000;
-const STEP_LIMIT_MS = 30_000;
+const STEP_LIMIT_MS = 60_000;
 
 async function until(condition: () => boolean, limitMs: number): Promise<boolean> {
   const endsAt = performance.now() + limitMs;
@@ -31,7 +32,7 @@ await buildNetwork(setUp, cell.folder, () =>
   members.flatMap((member, index) => (isListed(member) ? [containerIp(index)] : [])),
 );
 
-const first = new Member(cell, 0);
+let first = new Member(cell, 0);
 members.push(first);
 const answer = (): Promise<boolean> =>
   until(() => first.hasExited || first.firstAnswerMs !== undefined, ANSWER_LIMIT_MS);
@@ -43,12 +44,34 @@ if (setUp.launcher === 'node --watch') {
 const { firstAnswerMs } = first;
 const later = firstAnswerMs === undefined ? [] : [new Member(cell, 1), new Member(cell, 2)];
 members.push(...later);
-if (setUp.advertise !== undefined) await delay(WATCH_MS);
-else if (later.length > 0)
+if (setUp.advertise !== undefined) {
+  await delay(WATCH_MS);
+  await until(
+    () => later.every(({ status }) => setUp.names?.test(status.reason ?? '')),
+    STEP_LIMIT_MS,
+  );
+} else if (later.length > 0)
   await until(() => members.every(({ status }) => status.members === 3), STEP_LIMIT_MS);
 const statuses = members.map(({ status }) => status);
 // After the kills, warnings are in order.
 const warnings = [...new Set(members.flatMap((member) => [...member.warnings]))];
+const watched = setUp.advertise ? [first] : [...members];
+
+async function restart(signal: 'SIGTERM' | 'SIGKILL'): Promise<Outcome['restarts'][number]> {
+  first.signal(signal);
+  await until(() => first.hasExited, STEP_LIMIT_MS);
+  first = new Member(cell, 0, { isRestart: true });
+  members[0] = first;
+  watched.push(first);
+  // A process that has crashed is still counted for a while.
+  const isBack = (): boolean =>
+    first.hasValue !== undefined && members.every(({ status }) => status.members >= 3);
+  const hasRejoined = await until(isBack, STEP_LIMIT_MS);
+  return { signal, hasValue: first.hasValue === true, hasRejoined };
+}
+
+const isCluster = later.length > 0 && setUp.advertise === undefined;
+const restarts = isCluster ? [await restart('SIGTERM'), await restart('SIGKILL')] : [];
 for (const member of later) member.signal('SIGKILL');
 if (later.length > 0) await delay(WATCH_MS);
 
@@ -60,7 +83,8 @@ const outcome: Outcome = {
   firstAnswerMs,
   statuses,
   warnings,
-  lapse: (setUp.advertise ? [first] : members).find(({ lapse }) => lapse)?.lapse,
+  restarts,
+  lapse: watched.find(({ lapse }) => lapse)?.lapse,
   exitMs: exits ? performance.now() - stoppedAt : undefined,
 };
 // The end of process 1 kills all others.

@@ -17,14 +17,19 @@ export interface Outcome {
   /** Of all members, before two are killed. */
   readonly statuses: readonly Member['status'][];
   readonly warnings: readonly string[];
+  /** Of the first member, if the set-up gives a cluster. */
+  readonly restarts: readonly { signal: string; hasValue: boolean; hasRejoined: boolean }[];
   readonly lapse: string | undefined;
   readonly exitMs: number | undefined;
 }
 
-/** How far the first answer may be from the time in the table. */
-const TOLERANCE_MS = 2000;
-/** Between the starts of two cells. Processes that load at the same time would slow each other's first answers. */
-const STAGGER_MS = 5000;
+/**
+ * How far the first answer may be from the time in the table. A busy machine delays it, so this only tells the waits apart.
+ * set-up-waits.test.ts of `@ml/ring` has their exact lengths.
+ */
+const TOLERANCE_MS = { early: 2000, late: 10_000 };
+/** Between the starts of two cells, so that their processes do not all load at once. */
+const STAGGER_MS = 2000;
 /** They are true in every set-up here: no member has a secret or a values file. */
 const COMMON_WARNINGS = /anybody who|are lost: a values file/;
 const UNSHARE = 'unshare --net --mount --uts --pid --fork --kill-child --mount-proc'.split(' ');
@@ -67,7 +72,10 @@ export function faultsOf(setUp: SetUp, column: Column, outcome: Outcome): readon
   const { firstAnswerMs = Infinity, statuses, warnings, lapse, exitMs } = outcome;
   const expectedMs = 1000 * Number(setUp.waitS[COLUMNS.indexOf(column)]);
   const faults: string[] = [];
-  if (Math.abs(firstAnswerMs - expectedMs) > TOLERANCE_MS)
+  if (
+    firstAnswerMs < expectedMs - TOLERANCE_MS.early ||
+    firstAnswerMs > expectedMs + TOLERANCE_MS.late
+  )
     faults.push(`first answer: ${seconds(firstAnswerMs)}, expected ${seconds(expectedMs)}`);
   for (const [index, { members, reason }] of statuses.entries()) {
     const mustWait = expectedMs === Infinity || (setUp.advertise !== undefined && index > 0);
@@ -75,6 +83,10 @@ export function faultsOf(setUp: SetUp, column: Column, outcome: Outcome): readon
       ? setUp.names?.test(reason ?? '')
       : reason === undefined && (members === 3 || setUp.advertise);
     if (!isRight) faults.push(`member ${index}: ${reason ?? `ready, and sees ${members}`}`);
+  }
+  for (const { signal, hasValue, hasRejoined } of outcome.restarts) {
+    if (!hasValue) faults.push(`restarted after ${signal}, it did not read the cluster's value`);
+    if (!hasRejoined) faults.push(`restarted after ${signal}, it did not rejoin`);
   }
   if (lapse !== undefined) faults.push(`stopped answering: ${lapse}`);
   if (exitMs === undefined) faults.push('the process did not exit at SIGTERM');

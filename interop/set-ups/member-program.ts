@@ -24,9 +24,15 @@ const NOW = { timeoutMs: 1 };
 const report = (line: object): void => console.log(JSON.stringify(line));
 const warn = (_fields: object, msg: string): void => report({ level: 'warn', msg });
 const log: Logger = { debug: () => {}, info: () => {}, warn, error: warn, child: () => log };
-const { column, isRelease, ...given } = JSON.parse(process.argv[2] ?? '');
+const { column, isRelease, isRestart, ...given } = JSON.parse(process.argv[2] ?? '');
 const options = { log, ...given };
 const codecs = isRelease ? [ringCodec] : [];
+
+/** The second member writes a value, and a member that has restarted reads it at once. */
+async function shareValue(kv: MemberlistKv): Promise<void> {
+  if (given.name === 'm1') await kv.values().set('m1', true);
+  if (isRestart) report({ hasValue: (await kv.values().get('m1')) === true });
+}
 
 async function ringOf(kv: MemberlistKv): Promise<Started['check']> {
   const ring = await joinRing({ kv, name: 'workers' });
@@ -48,16 +54,20 @@ async function start(): Promise<Started> {
     const check = async (): Promise<number> => {
       await handle.ready?.(NOW);
       if (!member.isReachable) throw new RangeError('unreachable');
+      // It has no values but its members.
+      if (isRestart) report({ hasValue: member.memberCount > 1 });
       return member.memberCount;
     };
     return { handle, check };
   }
   if (column === 'joinCluster') {
     const cluster = await joinCluster({ codecs, ...options });
+    void shareValue(cluster.kv);
     const checkRing = await ringOf(cluster.kv);
     return { handle: cluster, check: () => cluster.ready(NOW).then(checkRing) };
   }
   const kv = await joinKv({ codecs, ...options });
+  void shareValue(kv);
   if (column === 'joinRing') return { handle: kv, check: await ringOf(kv) };
   let written: Promise<void> | undefined;
   const check = async (): Promise<number> => {

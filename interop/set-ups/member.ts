@@ -37,14 +37,18 @@ export class Member {
   firstAnswerMs: number | undefined;
   /** Why it did not answer, although it was ready or had been. */
   lapse: string | undefined;
+  /** Whether its first read has found the value of the second member. */
+  hasValue: boolean | undefined;
   hasExited: boolean = false;
   readonly #cell: Cell;
   readonly #index: number;
+  readonly #isRestart: boolean;
   readonly #child: ChildProcess;
   #startedAt: number | undefined;
   #isStopping: boolean = false;
 
-  constructor(cell: Cell, index: number) {
+  constructor(cell: Cell, index: number, { isRestart = false } = {}) {
+    this.#isRestart = isRestart;
     this.#cell = cell;
     this.#index = index;
     this.#child = this.#launch().on('close', () => {
@@ -98,13 +102,17 @@ export class Member {
     const { column, isRelease, setUp } = this.#cell;
     const { join: seeds, host, advertise, network } = setUp;
     const name = `m${this.#index}`;
+    const port = setUp.port && setUp.port + this.#index;
+    const isRestart = this.#isRestart;
     if (column !== 'sidecar')
-      return [JSON.stringify({ column, isRelease, name, join: seeds, host, advertise })];
+      return [
+        JSON.stringify({ column, isRelease, isRestart, port, name, join: seeds, host, advertise }),
+      ];
     return flagArguments({
       'memberlist.nodename': name,
       'memberlist.join': seeds,
       'memberlist.bind-addr': host,
-      'memberlist.bind-port': 7946 + (network === 'containers' ? 0 : this.#index),
+      'memberlist.bind-port': port ?? 7946 + (network === 'containers' ? 0 : this.#index),
       'memberlist.advertise-addr': advertise,
       'server.http-listen-port': 4040 + this.#index,
       'ring.instance-id': name,
@@ -117,13 +125,14 @@ export class Member {
 
   #read(line: string): void {
     if (line.includes('Restarting')) return;
-    const { isStarting, status, level, msg, cause } = line.startsWith('{')
+    const { isStarting, status, hasValue, level, msg, cause } = line.startsWith('{')
       ? JSON.parse(line)
       : { level: 'warn', msg: line };
     if (isStarting || msg === 'starting') {
       this.#startedAt = performance.now();
       this.#isStopping = false;
     }
+    this.hasValue ??= hasValue;
     if (status !== undefined) this.#see(status);
     if (level === 'warn' || level === 'error') this.warnings.add(cause ? `${msg}: ${cause}` : msg);
   }
@@ -144,14 +153,20 @@ export class Member {
 
   async #askSidecar(): Promise<Status> {
     const host = this.#cell.setUp.network === 'containers' ? containerIp(this.#index) : '127.0.0.1';
+    const origin = `http://${host}:${4040 + this.#index}`;
     let body = '';
     for (const path of ['/ready', '/api/v1/kv', '/api/v1/owners?key=a', '/api/v1/cluster']) {
-      const response = await fetch(`http://${host}:${4040 + this.#index}${path}`);
+      const response = await fetch(origin + path);
       body = await response.text();
+      if (response.ok && path === '/api/v1/kv') this.hasValue ??= body.includes('"m1"');
       if (response.ok) continue;
       if (path !== '/ready' && !this.#isStopping)
         this.lapse ??= `ready, but ${path} answers ${response.status}`;
       return { members: 0, reason: body };
+    }
+    if (this.#index === 1 && this.firstAnswerMs === undefined) {
+      const headers = { 'content-type': 'application/json' };
+      await fetch(`${origin}/api/v1/kv/m1`, { method: 'PUT', headers, body: 'true' });
     }
     return { members: JSON.parse(body).healthy };
   }

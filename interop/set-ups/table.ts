@@ -13,6 +13,8 @@ export interface SetUp {
   readonly network: 'machine' | 'offline' | 'ipv6' | 'containers';
   readonly join: readonly string[];
   readonly host?: string;
+  /** That of the first member. The others take the next ones. Default: the default ports. */
+  readonly port?: number;
   readonly advertise?: string;
   /** Which members the name `app` lists, and whether the server for other domains answers SERVFAIL. */
   readonly dns?: {
@@ -31,6 +33,8 @@ export interface SetUp {
 
 const NEVER = Infinity;
 const AT_ONCE = { waitS: [0, 0, 0, 0, 0] };
+/** Members may be about to dial a seed that lists only itself. */
+const AS_SOLE_SEED = { waitS: [1.5, 1.5, 0, 0, 1.5] };
 /** The warnings name the wait, and the seeds that have not started yet. */
 const AFTER_GRACE = {
   waitS: [15, 15, 0, 15, 15],
@@ -52,7 +56,8 @@ const pods = { network: 'containers', join: ['dns+app:7946'] } as const;
 const search = ['shop.svc.cluster.local', 'svc.cluster.local', 'cluster.local'];
 
 export const SET_UPS: Readonly<Record<string, SetUp>> = {
-  localhost: { ...machine, join: ['localhost:7946'], ...AT_ONCE },
+  localhost: { ...machine, join: ['localhost:7946'], ...AS_SOLE_SEED },
+  'ports of their own': { ...loopback, port: 9000, join: ['127.0.0.1:9000'], ...AS_SOLE_SEED },
   'localhost, with host': { ...loopback, join: ports('localhost'), ...AT_ONCE },
   loopback: { ...machine, join: ports('127.0.0.1'), ...AT_ONCE },
   'loopback, with host': { ...loopback, join: ports('127.0.0.1'), ...AT_ONCE },
