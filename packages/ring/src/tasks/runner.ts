@@ -141,6 +141,8 @@ export class KeyTaskRunner<T> implements KeyTasks<HandoverTaskStatus> {
     this.#closing ??= new Promise<void>((resolve) => {
       this.#onIdle = resolve;
       this.#closed.abort();
+      // The pass may be waiting for a timer, which a test's fake timers never fire.
+      this.#pass = undefined;
       this.reconcile();
     }).then(() => {
       this.#published?.[Symbol.dispose]();
@@ -221,7 +223,7 @@ export class KeyTaskRunner<T> implements KeyTasks<HandoverTaskStatus> {
   }
 
   #advance(): void {
-    while (this.#budget > 0) {
+    while (this.#budget > 0 || this.#closing !== undefined) {
       const step = this.#pass?.next();
       if (step?.done !== false) {
         this.#pass = undefined;
