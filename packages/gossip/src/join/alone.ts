@@ -50,8 +50,7 @@ export async function isAlone({
     (isOnLoopback || listed.every(({ host }) => host === own.host))
   );
   if (needsListing && !listed.some(({ port }) => port === own.port)) return false;
-  const length =
-    own.port >= FIRST_PORT && own.port < FIRST_PORT + MAX_DEFAULT_PORTS ? FURTHER_PORTS : 0;
+  const length = isDefaultPort(own.port) ? FURTHER_PORTS : 0;
   const further = Array.from({ length }, (_, at) => ({ host: own.host, port: own.port + 1 + at }));
   const found = await Promise.all([...listed, ...further].map(identify));
   // Any program may have a port that nobody has listed, so silence there proves nothing.
@@ -61,4 +60,8 @@ export async function isAlone({
     !atSeeds.includes('silent') &&
     (!needsListing || atSeeds.includes('self'))
   );
+}
+
+export function isDefaultPort(port: number): boolean {
+  return port >= FIRST_PORT && port < FIRST_PORT + MAX_DEFAULT_PORTS;
 }

@@ -1,6 +1,6 @@
 import { abortReason, Deferred, onAbort, sleep } from '@ml/runtime';
 import { type Address, formatAddress } from '@ml/transport';
-import { isAlone } from './alone.ts';
+import { isAlone, isDefaultPort } from './alone.ts';
 import { FastJoinError } from './errors.ts';
 import { Joiner, type JoinFailure, SLOW_SEED_MS } from './joiner.ts';
 import type { Contact, Joining, JoiningMember, Occupant } from './joining.ts';
@@ -17,6 +17,7 @@ import {
 } from './state.ts';
 
 const ALONE_POLL_MS = 1000;
+const SOLE_SEED_WAIT_MS = 1.5 * REDIAL_MS;
 
 /** Options of {@link JoinSchedule}. `MemberlistKvSettings` describes those that programs set. */
 export interface JoinScheduleOptions extends RejoinOptions {
@@ -108,7 +109,14 @@ export class JoinSchedule implements Joining {
     const limitMs = wait.endsAt - this.#startedAt;
     if (wait.isStrict) return strictWaitOf(this.#facts(), limitMs);
     const state = this.#stateWithin(limitMs);
-    return state.type === 'unknown' ? state.reason : undefined;
+    if (state.type === 'unknown') return state.reason;
+    // With `mayBeUnlisted` it counts as alone at once, but no scan finds members at ports of their own choice.
+    const mayBeDialled =
+      state.type === 'alone' &&
+      this.#entries.length === 1 &&
+      !isDefaultPort(this.#member?.address.port ?? 0);
+    const isEarly = this.#options.runtime.clock.now() - this.#startedAt < SOLE_SEED_WAIT_MS;
+    return mayBeDialled && isEarly ? 'other members may be about to dial this seed' : undefined;
   }
 
   attach(member: JoiningMember): void {
@@ -237,7 +245,7 @@ export class JoinSchedule implements Joining {
     if (member === undefined) return;
     // It may be the sole seed of members that are about to dial it.
     if (this.#entries.length === 1 && !mayBeUnlisted)
-      await sleep(runtime, 1.5 * REDIAL_MS, { signal });
+      await sleep(runtime, SOLE_SEED_WAIT_MS, { signal });
     let hasForeignSeed = false;
     const surroundings = {
       own: member.address,

@@ -3,8 +3,8 @@ import { DialError, formatAddress } from '@ml/transport';
 import { JoinError } from '../errors.ts';
 import type { Member } from '../events.ts';
 import { hostOf, isLoopbackHost } from './address.ts';
+import type { JoinerOptions } from './joiner.ts';
 import type { Contact } from './joining.ts';
-import type { RejoinOptions } from './rejoiner.ts';
 
 export const REDIAL_MS = 1000;
 /** For a seed on another machine that stays away. It is below the 15 s that such a seed waits for others. */
@@ -14,18 +14,24 @@ const DIALLERS = 3;
 /** Full states for a process that hangs, has left or belongs to another cluster. */
 const MAX_WASTED = 3;
 
+interface SoleSeedOptions extends Pick<JoinerOptions, 'join' | 'runtime'> {
+  readonly signal: AbortSignal;
+  readonly members: () => readonly Member[];
+  readonly isOwn?: (address: string) => boolean;
+}
+
 /** The address of each seed, by the address that a member there would advertise. */
 type SeedsByMember = ReadonlyMap<string, string>;
 
 /** A sole seed that restarts knows nobody, so the members that have lost it dial it until it is back. */
 export class SoleSeed {
-  readonly #options: RejoinOptions;
+  readonly #options: SoleSeedOptions;
   readonly #seeds: () => Promise<SeedsByMember>;
   readonly #random: Random;
   /** By address. A loop of {@link #redial} ends when its token is gone. */
   readonly #lost = new Map<string, symbol>();
 
-  constructor(options: RejoinOptions, seeds: () => Promise<SeedsByMember>) {
+  constructor(options: SoleSeedOptions, seeds: () => Promise<SeedsByMember>) {
     this.#options = options;
     this.#seeds = seeds;
     this.#random = options.runtime.random.fork('sole seed');
@@ -47,12 +53,13 @@ export class SoleSeed {
     for (let wasted = 0; wasted < MAX_WASTED; ) {
       await sleep(runtime, waitMs, { signal });
       const seeds = await this.#seeds();
-      const seed = seeds.get(address);
-      if (seed === undefined || this.#lost.get(address) !== token) break;
-      if (this.#hasOtherSeed(seeds, address)) break;
       const isLate = runtime.clock.now() - lostAt >= BACKOFF.afterMs;
-      waitMs = isLate && !isLoopbackHost(hostOf(seed)) ? BACKOFF.redialMs : REDIAL_MS;
-      const outcome = this.#rank() < DIALLERS ? await this.#join(address) : 'skipped';
+      const seed = this.#seedToDial(seeds, address);
+      if (seed === undefined || this.#lost.get(address) !== token || (isLate && seed !== address))
+        break;
+      waitMs =
+        isLate && !isLoopbackHost(hostOf(seeds.get(seed) ?? seed)) ? BACKOFF.redialMs : REDIAL_MS;
+      const outcome = this.#rank() < DIALLERS ? await this.#join(seed) : 'skipped';
       // A process that has left still answers during its handover.
       const isMember = members().some((member) => addressOf(member) === address);
       if (isMember && (outcome === 'answered' || (outcome === 'skipped' && isLate))) break;
@@ -72,12 +79,17 @@ export class SoleSeed {
     }
   }
 
-  /** A member adds its own default port to its seeds, which a seed on its machine does not list. */
-  #hasOtherSeed(seeds: SeedsByMember, lost: string): boolean {
-    const mayBeAdded = (one: string) => hostOf(one) === hostOf(lost) && this.#options.isOwn?.(one);
-    return this.#remaining()
+  /** Undefined if the lost member was no seed, or another seed remains. */
+  #seedToDial(seeds: SeedsByMember, lost: string): string | undefined {
+    const others = this.#remaining()
       .map(addressOf)
-      .some((one) => seeds.has(one) && !mayBeAdded(one));
+      .filter((one) => seeds.has(one));
+    // A member adds its own default port to its seeds, which a seed on its machine does not list.
+    const mayBeAdded = (one: string) => hostOf(one) === hostOf(lost) && this.#options.isOwn?.(one);
+    if (seeds.has(lost)) return others.every(mayBeAdded) ? lost : undefined;
+    // A seed that is no member's address may be forwarded to this one.
+    const [only = ''] = seeds.keys();
+    return seeds.size === 1 && others.length === 0 && !this.#lost.has(only) ? only : undefined;
   }
 
   #remaining(): readonly Member[] {

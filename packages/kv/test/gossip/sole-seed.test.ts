@@ -1,0 +1,98 @@
+import { VirtualRuntime } from '@ml/runtime/virtual';
+import { SimNetwork } from '@ml/transport/sim';
+import { expect, test } from 'vitest';
+import { createMemberlistKv } from '../../src/index.ts';
+
+const PORT = 9000;
+
+/** Stores on one host, without persistent connections. All join the first. */
+async function fleet(size, host = '127.0.0.1', options = {}) {
+  const runtime = new VirtualRuntime({ seed: size });
+  const network = new SimNetwork({ runtime, mode: 'tcp', link: { latencyMs: [0.5, 2] } });
+  const seen = { dials: 0, streams: 0 };
+  const start = (at) => {
+    const transport = network.transport({ host, port: PORT + at });
+    const dial = transport.dial.bind(transport);
+    transport.dial = async (to, limits) => {
+      const count = Number(at > 0 && to.port === PORT);
+      seen.dials += count;
+      const stream = await dial(to, limits);
+      seen.streams += count;
+      return stream;
+    };
+    return runtime.settle(
+      createMemberlistKv({
+        name: `m${at}`,
+        join: [`${host}:${PORT}`],
+        // Neither may find the seed by chance.
+        rejoinMissingIntervalMs: 3_600_000,
+        gossip: { pushPullIntervalMs: 0 },
+        codecs: [],
+        runtime: runtime.node(`m${at}-${runtime.now}`),
+        transport,
+        dns: { resolve: async () => ({ addresses: [], failures: [], notFound: [] }) },
+        resolveHost: async () => [],
+        ...options,
+      }),
+    );
+  };
+  const all = [];
+  for (let at = 0; at < size; at++) all.push(await start(at));
+  if (size > 1)
+    await runtime.settle(all[1].values().set('flag', true)).then(() => runtime.runFor(2000));
+  const during = async (ms) => {
+    Object.assign(seen, { dials: 0, streams: 0 });
+    await runtime.runFor(ms);
+    return { ...seen };
+  };
+  const read = (kv) => runtime.settle(kv.values().get('flag'));
+  return { runtime, all, seed: all[0], start, during, read };
+}
+
+test.each([
+  [0, {}],
+  [120_000, {}],
+  [0, { mayBeUnlisted: true }],
+])('a seed that returns after %i ms with %o reads the values', async (awayMs, options) => {
+  const { runtime, seed, start, read } = await fleet(2, undefined, options);
+  await runtime.settle(seed.shutdown());
+  await runtime.runFor(awayMs);
+  expect(await read(await start(0))).toBe(true);
+});
+
+test('an answer of the process that has left does not end the dialling', async () => {
+  const { runtime, seed, start, read } = await fleet(2);
+  await runtime.settle(seed.leave());
+  await runtime.runFor(1500);
+  await runtime.settle(seed.close());
+  expect(await read(await start(0))).toBe(true);
+});
+
+test('a process that has left and stays open gets three full states', async () => {
+  const { seed, during } = await fleet(2);
+  void seed.leave();
+  expect((await during(30_000)).streams).toBe(3);
+});
+
+test('without persistent connections, a seed that has crashed is dialled once it is suspect', async () => {
+  const { runtime, seed, start, read } = await fleet(3, '10.0.0.1');
+  await runtime.settle(seed.close());
+  expect(await read(await start(0))).toBe(true);
+});
+
+test('three members dial, less often after a minute, and no more when it is back', async () => {
+  const { runtime, seed, start, during } = await fleet(8, '10.0.0.1');
+  await runtime.settle(seed.shutdown());
+  expect((await during(50_000)).dials / 50).toBeCloseTo(3, 0);
+  await runtime.runFor(15_000);
+  expect((await during(20_000)).dials).toBe(6);
+  const back = await start(0);
+  expect((await during(11_000)).streams).toBeLessThanOrEqual(3);
+  expect([back.memberlist.memberCount, (await during(20_000)).dials]).toEqual([8, 0]);
+});
+
+test('nobody dials the seed when another member leaves', async () => {
+  const { runtime, all, during } = await fleet(3);
+  await runtime.settle(all[2].shutdown());
+  expect((await during(10_000)).dials).toBe(0);
+});
