@@ -1,6 +1,11 @@
 // prepare.ts server|go|releases|sqlite: builds or downloads what the interop tests start, so that they need no network.
 import { type GoProgram, goBinary, serverMain } from './harness/build.ts';
-import { builtRelease, PRE_VECTOR_RELEASE, RELEASES } from './harness/releases.ts';
+import {
+  builtRelease,
+  FIRST_VECTOR_RELEASE,
+  PRE_VECTOR_RELEASE,
+  RELEASES,
+} from './harness/releases.ts';
 import { NODE_RANGE, nodeBinary, sqliteDriverDir } from './harness/sqlite.ts';
 
 const programs: readonly GoProgram[] = [
@@ -25,7 +30,7 @@ switch (process.argv[2]) {
     for (const version of NODE_RANGE) console.log(await nodeBinary(version));
     break;
   case 'releases':
-    for (const commit of new Set([...RELEASES, PRE_VECTOR_RELEASE]))
+    for (const commit of new Set([...RELEASES, FIRST_VECTOR_RELEASE, PRE_VECTOR_RELEASE]))
       console.log(await builtRelease(commit));
     break;
   case 'sqlite':

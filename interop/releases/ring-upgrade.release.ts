@@ -4,7 +4,7 @@ import { expect, onTestFinished, test } from 'vitest';
 
 import { GoPeers } from '../harness/go-peer.ts';
 import { ManagedProcess } from '../harness/managed-process.ts';
-import { PRE_VECTOR_RELEASE, programOnRelease } from '../harness/releases.ts';
+import { FIRST_VECTOR_RELEASE, PRE_VECTOR_RELEASE, programOnRelease } from '../harness/releases.ts';
 
 const CURRENT = join(import.meta.dirname, 'ring-watcher.mjs');
 /** The broadcasts that follow any join, and then a heartbeat timeout. */
@@ -37,22 +37,29 @@ function instances() {
   return { running, start, untilVectors, expectHealthy };
 }
 
-test('no instance is unhealthy in an upgrade to heartbeat vectors, or in its rollback', async () => {
-  const released = await programOnRelease(PRE_VECTOR_RELEASE, CURRENT);
-  const { running, start, untilVectors, expectHealthy } = instances();
-  async function replaceAll(prefix: string, program: string) {
-    for (const at of [0, 1, 2]) {
-      await start(`${prefix}-${at}`, program);
-      await running.shift().process.stop();
-      if (at === 0) await sleep(MIXED_S * 1000);
+test.for([
+  ['0.5.0', PRE_VECTOR_RELEASE],
+  ['0.6.0', FIRST_VECTOR_RELEASE],
+])(
+  'no instance is unhealthy in an upgrade from %s, or in its rollback',
+  { timeout: 300_000 },
+  async ([, commit]) => {
+    const released = await programOnRelease(commit, CURRENT);
+    const { running, start, untilVectors, expectHealthy } = instances();
+    async function replaceAll(prefix: string, program: string) {
+      for (const at of [0, 1, 2]) {
+        await start(`${prefix}-${at}`, program);
+        await running.shift().process.stop();
+        if (at === 0) await sleep(MIXED_S * 1000);
+      }
     }
-  }
-  for (const at of [0, 1, 2]) await start(`old-${at}`, released);
-  await replaceAll('new', CURRENT);
-  await untilVectors();
-  await replaceAll('back', released);
-  await expectHealthy();
-}, 300_000);
+    for (const at of [0, 1, 2]) await start(`old-${at}`, released);
+    await replaceAll('new', CURRENT);
+    await untilVectors();
+    await replaceAll('back', released);
+    await expectHealthy();
+  },
+);
 
 test('no instance is unhealthy while a dskit member joins and leaves a ring with vectors', async () => {
   const { running, start, untilVectors, expectHealthy } = instances();

@@ -22,8 +22,10 @@ const checkout = values.checkout && resolve(values.checkout);
 const [firstSeed, seeds] = [Number(values['first-seed']), Number(values.seeds)];
 const counts = new Map<string, number>();
 let failed = 0;
-using search = await guaranteeSearch({ firstSeed, seeds }, checkout);
-const chosen = values.only?.split(',').map(Number) ?? search.explorer.seeds;
+const chosen =
+  values.only?.split(',').map(Number) ?? Array.from({ length: seeds }, (_, at) => firstSeed + at);
+// The highest seed decides which releases are built.
+using search = await guaranteeSearch({ firstSeed: Math.max(...chosen), seeds: 1 }, checkout);
 for (const [done, seed] of chosen.entries()) {
   if (done > 0 && done % 10 === 0) console.error(`${done} seeds so far, ${failed} failed`);
   const whole = await search.explorer.run(search.explorer.whole(seed));

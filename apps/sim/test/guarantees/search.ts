@@ -12,13 +12,18 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { seededRandom } from '@ml/runtime';
-import { builtRelease, PRE_VECTOR_RELEASE } from '../../../../interop/harness/releases.ts';
+import {
+  builtRelease,
+  FIRST_VECTOR_RELEASE,
+  PRE_VECTOR_RELEASE,
+} from '../../../../interop/harness/releases.ts';
 import { Explorer } from '../../src/swarm/program/explore.ts';
 import { RING_RULES } from '../../src/swarm/program/guarantees/ring-rules.ts';
 import { ORDER_RULE, TASK_RULES } from '../../src/swarm/program/guarantees/task-rules.ts';
 import { GuaranteeWatch } from '../../src/swarm/program/guarantees/watch.ts';
 import { overlappingSteps } from '../../src/swarm/program/schedule.ts';
 import { prepareSimulation } from '../../src/world/program/simulate.ts';
+import { costRule } from './cost-rule.ts';
 import { MEMBER_RULES } from './member-rules.ts';
 import { OPTION_RULES } from './option-rules.ts';
 
@@ -30,12 +35,12 @@ const SETTLE_MS = 40_000;
 export const FIRST_MIXED_SEED = 100_000;
 /** From here on, seeds also draw the options of `runPerKey()`. */
 export const FIRST_TASK_SEED = 200_000;
-/** From here on, seeds also draw `handover`. */
+/** From here on, seeds also draw `handover`, and the old release of an odd one is 0.6.0. */
 export const FIRST_DEPLOY_SEED = 300_000;
 /** The roles that a cluster draws from, see worker.mjs. `r` is an instance of the old release. */
 const MIXES = ['i', 'i', 'i', 'iio', 'iis', 'iiosn', 'iiir', 'iiiosnr'];
-const MAIN = `const { ROLE } = process.env;
-await import(ROLE === 'r' ? './released/worker.mjs' : './current/worker.mjs');`;
+const MAIN = `const { ROLE, OLD } = process.env;
+await import('./' + (ROLE === 'r' ? OLD : 'current') + '/worker.mjs');`;
 
 /** The options of a seed. Large clusters are rare, as they take long. */
 export function setupOf(seed: number, hasOptions = true) {
@@ -50,7 +55,8 @@ export function setupOf(seed: number, hasOptions = true) {
     SECRET: pick(['', '', '', 'a-secret-that-only-this-simulation-has-0123456789']),
     PERSISTENT: String(random.int(8) > 0 || KIND === 'cluster' || !hasOptions),
   };
-  if (seed < FIRST_MIXED_SEED) return { replicas, env: { ...env, ROLES: 'i' }, calmMs: 5000 };
+  if (seed < FIRST_MIXED_SEED)
+    return { replicas, env: { ...env, ROLES: 'i', WRITE_MS: '3000' }, calmMs: 5000 };
   const mix = [...pick(MIXES)];
   // Replica n has role n, and the roles repeat. So those of a role come and go with the schedule.
   const ROLES = `i${Array.from({ length: 9 }, () => pick(mix)).join('')}`;
@@ -68,10 +74,11 @@ export function setupOf(seed: number, hasOptions = true) {
         HANDOVER: pick(['', '0', '200', ROLES.includes('r') ? '200' : '2500']),
       }),
     };
+  const OLD = seed >= FIRST_DEPLOY_SEED && seed % 2 === 1 ? '0.6.0' : '0.5.0';
   // By then, heartbeats travel in vectors.
   return {
     replicas: isLarge ? 50 : replicas,
-    env: { ...env, ROLES, WRITE_MS, ...tasks },
+    env: { ...env, ROLES, OLD, WRITE_MS, ...tasks },
     calmMs: 18_000,
   };
 }
@@ -87,10 +94,11 @@ export async function guaranteeSearch(
   const folder = mkdtempSync(join(realpathSync(tmpdir()), 'ml-guarantees-'));
   const program = join(folder, 'main.mjs');
   writeFileSync(program, MAIN);
-  const isMixed = options.firstSeed + options.seeds > FIRST_MIXED_SEED;
+  const lastSeed = options.firstSeed + options.seeds - 1;
   const checkouts = {
     current: checkout,
-    released: isMixed ? await builtRelease(PRE_VECTOR_RELEASE) : checkout,
+    '0.5.0': lastSeed >= FIRST_MIXED_SEED ? await builtRelease(PRE_VECTOR_RELEASE) : checkout,
+    '0.6.0': lastSeed >= FIRST_DEPLOY_SEED ? await builtRelease(FIRST_VECTOR_RELEASE) : checkout,
   };
   for (const [name, root] of Object.entries(checkouts)) {
     mkdirSync(join(folder, name));
@@ -115,7 +123,8 @@ export async function guaranteeSearch(
           ROLE: env.ROLES.charAt(index % env.ROLES.length),
         }),
       });
-      const { violations } = new GuaranteeWatch(sim, RULES, false);
+      const cost = env.ROLES.includes('r') ? [] : [costRule(Number(env.WRITE_MS))];
+      const { violations } = new GuaranteeWatch(sim, [...RULES, ...cost], false);
       await started;
       await sim.advance(calmMs);
       await live(sim);

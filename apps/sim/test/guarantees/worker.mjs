@@ -29,10 +29,15 @@ async function startMemberlist() {
 
 async function startRing() {
   const codecs = ROLE === 'n' ? [] : [ringCodec];
+  const received = { bytes: 0 };
+  const metrics = countingGossip(received);
   const cluster =
-    KIND === 'cluster' ? await joinCluster({ label: 'work', codecs, ...options }) : undefined;
-  const kv = cluster?.kv ?? (await joinKv({ codecs, ...options }));
-  // member-rules.ts reads it.
+    KIND === 'cluster'
+      ? await joinCluster({ label: 'work', codecs, metrics, ...options })
+      : undefined;
+  const kv = cluster?.kv ?? (await joinKv({ codecs, metrics, ...options }));
+  // cost-rule.ts and member-rules.ts read these.
+  kv.received = received;
   kv.hasNoRing = ROLE === 's' || ROLE === 'n';
   const mode = ROLE === 'o' ? 'observer' : 'member';
   const weight = BALANCE === 'weighted' && { config: { numTokens: 64 * (1 + (INDEX % 3)) } };
@@ -49,6 +54,24 @@ async function startRing() {
     await ring?.close();
     if (STOP === 'leave') await (cluster ?? kv).leave();
     await (cluster ?? kv).close();
+  };
+}
+
+/** A registerer that keeps only the bytes of the store's broadcasts and sync packets. */
+function countingGossip(received) {
+  const ignored = {
+    inc() {},
+    set() {},
+    observe() {},
+    remove() {},
+    reset() {},
+    labels: () => ignored,
+  };
+  const counted = { ...ignored, inc: (bytes) => (received.bytes += bytes), labels: () => counted };
+  return {
+    counter: ({ name }) => (name.endsWith('received_broadcasts_bytes_total') ? counted : ignored),
+    gauge: () => ignored,
+    histogram: () => ignored,
   };
 }
 

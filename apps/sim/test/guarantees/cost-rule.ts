@@ -1,0 +1,38 @@
+/** What heartbeats may cost during a fault. */
+import type { Observed } from '../../src/swarm/program/guarantees/connectivity.ts';
+import { wrong } from '../../src/swarm/program/guarantees/ring-rules.ts';
+import type { Rule } from '../../src/swarm/program/guarantees/watch.ts';
+
+/** Two heartbeat periods. */
+const WINDOW_MS = 4000;
+/** A join, or the backlog after a hang or a partition, is over by then. */
+const BURST_MS = 12_000;
+/**
+ * Bytes that a member may receive each second: at least twice what idle vectors take. Broadcasts bring it 1,500 for each
+ * instance, and twice that from ten members on.
+ */
+const BUDGET = { base: 1000, perMember: 150 };
+/** All copies of what worker.mjs writes at one time. */
+const WRITE_BYTES = 1600;
+
+/** For one run without Go members or older releases. */
+export function costRule(writeIntervalMs: number): Rule {
+  const windows = new Map<Observed, { ageMs: number; bytes: number }[]>();
+  const perMember = BUDGET.perMember + (WRITE_BYTES * 1000) / writeIntervalMs;
+  return {
+    text: 'a fault does not multiply the traffic of heartbeats',
+    *judge({ network }) {
+      const running = network.processes.filter(({ owner }) => owner.ending === undefined);
+      const maxBytes = ((BUDGET.base + perMember * running.length) * WINDOW_MS) / 1000;
+      for (const one of running) {
+        // worker.mjs counts them.
+        const bytes = Object(one.joins.kv).received?.bytes ?? 0;
+        const ageMs = network.ageMs(one);
+        const window = (windows.get(one) ?? []).filter((old) => old.ageMs >= ageMs - WINDOW_MS);
+        windows.set(one, [...window, { ageMs, bytes }]);
+        if (bytes - (window[0]?.bytes ?? bytes) > maxBytes)
+          yield wrong(`${one.owner.name} received too much gossip`, BURST_MS);
+      }
+    },
+  };
+}
