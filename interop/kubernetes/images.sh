@@ -38,7 +38,7 @@ install_programs() {
     kubernetes-server=1.34 kubernetes-client=1.34 etcd coredns
 }
 
-# Stands in for the official Node image: the same Debian release and Node version, from Debian and conda-forge.
+# Stands in for the official Node image: the same Debian release and major version of Node, from Debian and conda-forge.
 node_image() {
   local name=node:$node_version-bookworm-slim
   buildah inspect --type image "$name" >/dev/null 2>&1 && return
@@ -57,7 +57,7 @@ ADD debian.tar /
 ADD node.tar /usr/local/
 ENV PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
 END
-  buildah tag "$name" "node:${node_version%%.*}-slim"
+  buildah tag "$name" "node:$node_version-slim"
   rm "$state/images/node.tar"
 }
 
@@ -94,7 +94,7 @@ server_image() (
 product_image() {
   mkdir "$work/product"
   (cd "$here/../go" && go build -trimpath -ldflags=-s -o "$work/product/peer" ./cmd/peer)
-  printf 'FROM node:%s-slim\nCOPY peer /usr/local/bin/\nUSER 1000\nCMD ["node"]\n' "${node_version%%.*}" | image product:1 "$work/product"
+  printf 'FROM node:%s-slim\nCOPY peer /usr/local/bin/\nUSER 1000\nCMD ["node"]\n' "$node_version" | image product:1 "$work/product"
 }
 
 install_programs

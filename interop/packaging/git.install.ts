@@ -1,15 +1,13 @@
-import { pathToFileURL } from 'node:url';
 import { expect, test } from 'vitest';
 
 import { REPOSITORY_DIR } from '../harness/paths.ts';
 import { runCommand } from '../harness/run-command.ts';
-import { userProject } from './user-project.ts';
+import { installFromGit, userProject } from './user-project.ts';
 
 // This installs the last commit, without uncommitted changes.
 test('npm installs the libraries and both programs from a git URL', async () => {
   const { run } = userProject();
-  const commit = await runCommand(['git', 'rev-parse', 'HEAD'], REPOSITORY_DIR);
-  await run('npm', 'install', `git+${pathToFileURL(REPOSITORY_DIR)}#${commit.trim()}`);
+  await run(...(await installFromGit()));
   // A later install must keep the links.
   await run('npm', 'install', 'node-cron@4.6.0', 'protobufjs@8.8.1');
   expect(await run('node', 'schemas.cjs')).toBe('.memberlist.KeyValuePair .ring.Desc\n');

@@ -37,6 +37,12 @@ test.each([
   expect(readFileSync(join(folder, lockfile), 'utf8')).not.toMatch(/fastify|ml-sim|ml-server/);
 });
 
+test('pnpm 12 installs the simulator as the install guide says', async () => {
+  const { run } = userProject();
+  await run('npx', '--yes', 'pnpm@12', 'add', '--allow-build=esbuild', tarball('apps/sim'));
+  expect(await run('node_modules/.bin/ml-sim', 'list')).toContain('steady');
+});
+
 test('ml-server installs globally from its tarball', async () => {
   const { folder, run } = userProject();
   // A global install ignores the project's .npmrc.

@@ -1,6 +1,8 @@
-import { cpSync, writeFileSync } from 'node:fs';
+import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
 
+import { commandsOf } from '../../tools/code-blocks.ts';
 import { tarballOf } from '../../tools/packaging/tarballs.ts';
 import { readManifest } from '../../tools/packaging/workspace.ts';
 import { REPOSITORY_DIR } from '../harness/paths.ts';
@@ -30,12 +32,22 @@ const ENV = {
 };
 
 /** A project with the programs of `project/` and no dependencies, removed when the running test ends. */
-export function userProject(): UserProject {
+export function userProject(env: NodeJS.ProcessEnv = {}): UserProject {
   const folder = scratchFolder();
   cpSync(new URL('project', import.meta.url), folder, { recursive: true });
   writeFileSync(join(folder, 'package.json'), '{ "private": true }');
   writeFileSync(join(folder, '.npmrc'), NPMRC);
-  return { folder, run: (...command) => runCommand(command, folder, ENV) };
+  return { folder, run: (...command) => runCommand(command, folder, { ...ENV, ...env }) };
+}
+
+/** The README's install command, for the last commit of this checkout. */
+export async function installFromGit(): Promise<readonly string[]> {
+  const commit = await runCommand(['git', 'rev-parse', 'HEAD'], REPOSITORY_DIR);
+  const url = `git+${pathToFileURL(REPOSITORY_DIR)}#${commit.trim()}`;
+  return commandsOf(readFileSync(join(REPOSITORY_DIR, 'README.md'), 'utf8'))
+    .filter((command) => command.startsWith('npm install'))
+    .flatMap((command) => command.split(' '))
+    .map((word) => (word.startsWith('git+') ? url : word));
 }
 
 /** The packed tarball of a workspace folder such as `packages/cluster`. */

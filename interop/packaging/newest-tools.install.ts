@@ -1,0 +1,46 @@
+/** The README's commands with the newest Node and npm. Like git.install.ts, it uses the last commit. */
+import { delimiter, dirname, join } from 'node:path';
+import { expect, test } from 'vitest';
+
+import { REPOSITORY_DIR } from '../harness/paths.ts';
+import { runCommand } from '../harness/run-command.ts';
+import { scratchFolder } from '../harness/scratch.ts';
+import { nodeBinary } from '../harness/sqlite.ts';
+import { Terminals } from '../harness/terminals.ts';
+import { installFromGit, userProject } from './user-project.ts';
+
+async function newestPath() {
+  const { folder, run } = userProject();
+  await run('npm', 'install', 'npm@12');
+  const folders = [dirname(await nodeBinary(26)), join(folder, 'node_modules/.bin')];
+  const PATH = [...folders, process.env.PATH].join(delimiter);
+  const versions = await runCommand(['sh', '-c', 'node -v; npm -v'], folder, { PATH });
+  expect(versions).toMatch(/^v26\..*\n12\./);
+  return PATH;
+}
+
+test("the README's install works, and the install guide's setting keeps it working", async () => {
+  const { run } = userProject({ PATH: await newestPath() });
+  await run(...(await installFromGit()));
+  expect(await run('node', 'main.mjs')).toBe('Hello Ada\n');
+  await run('npm', 'config', 'set', '--location=project', 'allow-git=all');
+  await run('npm', 'ci');
+  expect(await run('npx', '--offline', 'ml-sim', 'run', 'steady')).toContain('trace sha256');
+});
+
+test('npm test and npm start work in a clone', { timeout: 1_800_000 }, async () => {
+  const [PATH, clone] = [await newestPath(), scratchFolder()];
+  await runCommand(['git', 'clone', REPOSITORY_DIR, '.'], clone);
+  // CI takes silence for a hang.
+  const progress = setInterval(() => console.log('npm test is running'), 60_000);
+  const env = { PATH, CI: undefined, NODE_PATH: undefined };
+  const output = await runCommand(['npm', 'test'], clone, env).finally(() =>
+    clearInterval(progress),
+  );
+  expect(output).toMatch(/\n\d{4,} passed, 0 failed.*\n$/);
+  expect(output.split('\n').length, output).toBeLessThan(50);
+  await using terminals = await Terminals.in(clone);
+  const start = await terminals.start(`PATH='${PATH}' npm start`, 0);
+  await start.line(/^http:\/\/127\.0\.0\.1:4040\/ui\/$/, 400_000);
+  expect(await terminals.run('curl --fail http://127.0.0.1:4040/ui/')).toContain('<html');
+});
