@@ -3,13 +3,10 @@ import { defaultExclude, defineConfig } from 'vitest/config';
 import { UNIT } from './tools/vitest.package.ts';
 
 const conditions = ['@ml/source'];
-/**
- * For tests with real processes. They cannot be seeded: gossip picks its peers at random, and the machine can stall. So a
- * failed one gets a second try, and the summary names it as flaky.
- */
-const REAL = { testTimeout: 60_000, hookTimeout: 180_000, retry: 1 };
+/** For tests with real processes. The limits only catch a hang: a test waits for an outcome, and is never retried. */
+const REAL = { testTimeout: 180_000, hookTimeout: 300_000 };
 /** For those that also build or install. */
-const SLOW = { ...REAL, testTimeout: 600_000, hookTimeout: 600_000 };
+const SLOW = { testTimeout: 600_000, hookTimeout: 600_000 };
 const INTEROP = { ...REAL, globalSetup: 'interop/harness/global-setup.ts' };
 const BROWSER = 'interop/browser/*.interop.ts';
 
@@ -22,8 +19,14 @@ export default defineConfig({
   // Workspace imports resolve to src, so tests need no build.
   ssr: { resolve: { conditions } },
   test: {
-    // CI takes silence for a hang, and the default reporter prints only when a file ends.
-    reporters: [process.env['CI'] ? 'verbose' : 'default', './tools/plain-summary-reporter.ts'],
+    // CI takes silence for a hang, so it gets a line for each test. Elsewhere only failures are printed.
+    reporters: [
+      process.env['CI'] ? 'verbose' : ['minimal', { summary: true }],
+      './tools/plain-summary-reporter.ts',
+    ],
+    // CI starts a process for each test file, which would otherwise compile the same sources again.
+    experimental: { fsModuleCache: Boolean(process.env['CI']) },
+    coverage: { include: ['{packages,apps}/*/src/**/*.ts'], reporter: ['json-summary', 'html'] },
     projects: [
       // With the files named *.slow.test.ts, which `npm test` leaves out.
       project(
@@ -40,7 +43,7 @@ export default defineConfig({
         ...UNIT,
         testTimeout: 600_000,
       }),
-      project('examples', ['examples/*/test/**/*.test.ts'], { testTimeout: 30_000 }),
+      project('examples', ['examples/*/test/**/*.test.ts'], REAL),
       project('interop', ['interop/**/*.interop.ts'], {
         ...INTEROP,
         exclude: [...defaultExclude, BROWSER],

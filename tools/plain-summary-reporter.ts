@@ -1,23 +1,14 @@
 import type { Reporter, TestModule } from 'vitest/node';
 
-/**
- * Prints one closing line, `N passed, N failed` and what was skipped, also when a test file cannot be loaded. Before it, each
- * test that passed only on a retry gets a line with its first error, and below it the rest of that error's message, which
- * is printed nowhere else.
- */
+/** Prints one closing line, `N passed, N failed` and what was skipped, also when a test file cannot be loaded. */
 export default class PlainSummaryReporter implements Reporter {
-  onTestRunEnd(modules: readonly TestModule[]): void {
+  onTestRunEnd(modules: readonly TestModule[], unhandledErrors: readonly unknown[]): void {
     let passed = 0;
-    let failed = 0;
+    let failed = unhandledErrors.length;
     let skipped = 0;
-    let flaky = '';
     for (const module of modules) {
       for (const test of module.children.allTests()) {
-        const { state, errors } = test.result();
-        if (test.diagnostic()?.flaky === true) {
-          const reason = (errors?.[0]?.message ?? '').replaceAll('\n', '\n    ');
-          flaky += `flaky: ${module.relativeModuleId} > ${test.fullName}: ${reason}\n`;
-        }
+        const { state } = test.result();
         if (state === 'passed') passed += 1;
         else if (state === 'failed') failed += 1;
         else skipped += 1;
@@ -27,7 +18,7 @@ export default class PlainSummaryReporter implements Reporter {
     // The default reporter writes its own summary in the same tick.
     setImmediate(() => {
       const left = skipped > 0 ? `, ${skipped} skipped` : '';
-      process.stdout.write(`${flaky}${passed} passed, ${failed} failed${left}\n`);
+      process.stdout.write(`${passed} passed, ${failed} failed${left}\n`);
     });
   }
 }

@@ -1,9 +1,13 @@
 import { join } from 'node:path';
 
+/** Only catches a hang: no unit test measures time. CI runs the slow ones at a low priority. */
+const HANG_MS = process.env['CI'] ? 600_000 : 120_000;
+
 /** How unit tests run, here and in the root's configuration. */
 export const UNIT = {
-  // The limit catches what hangs, on a machine that does other things too; no test measures time.
-  testTimeout: 30_000,
+  testTimeout: HANG_MS,
+  hookTimeout: HANG_MS,
+  expect: { poll: { timeout: 30_000 } },
   // Test files share one module cache, as no test changes global state. That halves their time.
   isolate: false,
   setupFiles: [join(import.meta.dirname, 'vitest.setup.ts')],

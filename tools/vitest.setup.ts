@@ -1,4 +1,8 @@
+import fc from 'fast-check';
 import { expect } from 'vitest';
+import { TEST_SEED } from './vitest.seed.ts';
+
+fc.configureGlobal({ seed: TEST_SEED });
 
 /** Vitest compares bytes one by one, which takes seconds for a large message. Unequal ones are still left to it. */
 function sameBytes(a: unknown, b: unknown): true | undefined {

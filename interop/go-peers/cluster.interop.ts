@@ -13,7 +13,8 @@ import { byText, type GoMember, MixedCluster, type TsMember } from '../harness/m
 
 /** How long the cluster is watched from its first agreement on. */
 const SOAK_MS = Number(process.env['ML_INTEROP_SOAK_MS'] ?? 40_000);
-const SETTLED_WITHIN_MS = 5000;
+/** Gossip can miss a member, which then learns of a change in a push/pull. Those are 30 s apart. */
+const withinMs = 90_000;
 const LOOKUPS = 10_000;
 
 const cleanup = new Cleanup();
@@ -71,7 +72,7 @@ async function allHold(prefix: string, ids: readonly string[]): Promise<void> {
           const made = (await node.ring()).map((i) => i.id).filter((id) => id.startsWith(prefix));
           expect(made).toEqual([...ids].sort(byText));
         },
-        { what: `${node.name} holds ${ids.join(', ')}` },
+        { what: `${node.name} holds ${ids.join(', ')}`, withinMs },
       ),
     ),
   );
@@ -83,17 +84,10 @@ async function forget(member: TsMember, id: string): Promise<void> {
   expect(status).toBe(302);
 }
 
-test('five Go peers and five of our nodes hold the same members and the same ring bytes within five seconds', async ({
-  task,
-}) => {
-  // A rumour can miss a member, which then waits 15 s for a heartbeat. In the same cluster, a second try would fail too.
-  if (task.result?.retryCount) {
-    await cluster[Symbol.asyncDispose]();
-    await startCluster();
-  }
+test('five Go peers and five of our nodes hold the same members and the same ring bytes', async () => {
   expect(cluster.go).toHaveLength(5);
   expect(cluster.ts).toHaveLength(5);
-  await cluster.agree({ withinMs: SETTLED_WITHIN_MS });
+  await cluster.agree({ withinMs });
   agreedAtMs = performance.now();
 });
 
@@ -153,7 +147,7 @@ describe('a compare and swap', () => {
             const found = (await node.ring()).find((i) => i.id === peer.instanceId);
             expect(found?.readOnly).toBe(expected);
           },
-          { what: `${node.name} sees ${peer.instanceId} read-only: ${expected}` },
+          { what: `${node.name} sees ${peer.instanceId} read-only: ${expected}`, withinMs },
         );
       }
     };
@@ -210,7 +204,7 @@ describe('lookups of the live ring by Go and by us', () => {
           expect(found?.state).toBe(state);
         }
       },
-      { what: `${id} is ${state} for all that look up` },
+      { what: `${id} is ${state} for all that look up`, withinMs },
     );
     await cluster.sameRing();
   }

@@ -95,7 +95,7 @@ afterAll(async () => {
 });
 
 // The steps build on each other, so none can be retried alone.
-describe('a mixed cluster', { retry: 0, timeout: 4 * withinMs }, () => {
+describe('a mixed cluster', { timeout: 4 * withinMs }, () => {
   test('forms when each member joins one of the other side', async () => {
     for (let index = 0; index < 20; index++) {
       const host = index % 2 === 0 ? go : ours;

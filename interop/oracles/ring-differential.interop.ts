@@ -1,7 +1,6 @@
-import { randomInt } from 'node:crypto';
-
 import { seededRandom } from '@ml/runtime';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { TEST_SEED as seed } from '../../tools/vitest.seed.ts';
 
 import { BUILD_LIMIT_MS, goBinary } from '../harness/build.ts';
 import { largeRing, type RandomRing, randomMerge, randomRing } from '../harness/random-rings.ts';
@@ -17,8 +16,6 @@ const MERGES = 500;
 /** No more rings are tried after so many differences. */
 const ENOUGH = 10;
 
-/** `ML_DIFF_SEED` draws the same rings again, as old by the clock as they were then. */
-const seed = Number(process.env['ML_DIFF_SEED'] ?? randomInt(2 ** 32));
 const random = seededRandom(seed);
 const summary: string[] = [];
 
@@ -27,7 +24,7 @@ beforeAll(async () => {
 }, BUILD_LIMIT_MS);
 
 afterAll(() => {
-  process.stdout.write(`ML_DIFF_SEED=${seed}\n${summary.join('\n')}\n`);
+  process.stdout.write(`ML_TEST_SEED=${seed}\n${summary.join('\n')}\n`);
 });
 
 /** Runs the cases against one process of the reference and expects it to agree. */

@@ -61,11 +61,11 @@ test.concurrent.for([
   { peers: 'ours', count: 5, periodS: 2, hasTls: false },
   { peers: 'ours', count: 5, periodS: 2, hasTls: true },
   { peers: 'dskit', count: 5, periodS: 2, hasTls: false },
-  // Each busy member blocks dskit's writers in TLS handshakes. With several, dskit's own rings go stale.
-  { peers: 'dskit', count: 5, periodS: 5, hasTls: true, turnsMs: [3000] },
 ])(CLAIM, { timeout: 400_000 }, spike);
 
 test.for([
+  // Each busy member blocks dskit's writers in TLS handshakes. With several, dskit's own rings go stale.
+  { peers: 'dskit', count: 5, periodS: 5, hasTls: true, turnsMs: [3000] },
   { peers: 'ours', count: 50, periodS: 5, hasTls: false },
   { peers: 'dskit', count: 50, periodS: 15, hasTls: false },
 ])(CLAIM, { timeout: 400_000 }, spike);

@@ -50,6 +50,16 @@ beforeAll(async () => {
   ]);
 }, 60_000);
 
+// A process can be ready before it knows both others.
+beforeAll(async () => {
+  const ownersAt = (at: number) =>
+    Promise.all(
+      Array.from({ length: 30 }, async (_, i) => (await ask(at, `${i}-probe`, 'POST')).owner),
+    );
+  const counts = () => Promise.all([0, 1, 2].map(async (at) => new Set(await ownersAt(at)).size));
+  await expect.poll(counts, { timeout: 50_000 }).toEqual([3, 3, 3]);
+}, 60_000);
+
 afterAll(async () => {
   const exits = processes
     .filter(({ child }) => child.exitCode === null && child.signalCode === null)

@@ -6,7 +6,7 @@ import { decodeValue, encodeValue } from '../src/encoding/payload.ts';
 const ours = (value) => encodeValue(value, new Uint8Array(0));
 /** How members of earlier releases write. */
 const theirs = (value) => encode(value, { ignoreUndefined: true });
-const OPTIONS = { seed: 1, numRuns: 500 };
+const OPTIONS = { numRuns: 500 };
 
 const around = (...limits) => limits.flatMap((limit) => [limit - 1, limit, limit + 1]);
 const text = fc.string({ unit: 'binary', size: 'medium' }).filter((each) => each[0] !== '\uFEFF');

@@ -116,7 +116,7 @@ describe('the table of owners', () => {
       example([shared('i0'), shared('i1')], { canExpand: true, required: () => 2 }),
       example([shared('i0', { readOnly: true }), shared('i1'), down], ignoreUnhealthyStrategy),
     ];
-    fc.assert(property, { numRuns: 150, seed: 1, examples });
+    fc.assert(property, { numRuns: 150, examples });
   });
 
   test('differs from another in exactly the moved ranges', () => {
@@ -132,7 +132,7 @@ describe('the table of owners', () => {
         expect(found).toMatchObject(before === after ? [] : [{ before, after }]);
       }
     });
-    fc.assert(property, { seed: 1 });
+    fc.assert(property);
   });
 });
 

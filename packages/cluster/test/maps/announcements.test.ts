@@ -49,5 +49,5 @@ test('a peer learns exactly the view, whatever was lost before', async () => {
       ]).toEqual([at + 1, peers]);
     }
   });
-  await fc.assert(property, { seed: 1 });
+  await fc.assert(property);
 });

@@ -46,7 +46,7 @@ test('items merge to the same table in any order, and the roots differ exactly w
     const isChanged = other.merge(extra) !== undefined;
     expect(other.tree.root !== one.tree.root).toBe(isChanged);
   });
-  fc.assert(property, { seed: 1 });
+  fc.assert(property);
 });
 
 test('a sweep expires exactly what is due, and in the end leaves no trace of it', () => {
@@ -62,7 +62,7 @@ test('a sweep expires exactly what is due, and in the end leaves no trace of it'
     expect(table.tombstones).toBe(0);
     expect(table.tree.branches()).toEqual(tableOf(alive(1000)).tree.branches());
   });
-  fc.assert(property, { seed: 1 });
+  fc.assert(property);
 });
 
 test('the wire format is fixed, because members of different versions compare it', () => {

@@ -1,4 +1,5 @@
-import { describe, expect, test } from 'vitest';
+import { describe, expect, test, vi } from 'vitest';
+import { TimerTable } from '../../src/core/timer-table.ts';
 import { gossipPresets } from '../../src/settings/config.ts';
 import { fromHex, vectors } from '../vectors/load.ts';
 import { ack, alive, Harness, ping } from './harness.ts';
@@ -118,10 +119,19 @@ test('packets that are cut or have a wrong bit do no harm', () => {
   }
 });
 
-test('a state with 20,000 invented members, all suspect a moment later, costs no more than a moment', () => {
+test('a state with 2,000 invented members, all suspect a moment later, does not scan all timers for each', () => {
+  const { set } = TimerTable.prototype;
+  let reads = 0;
+  using _spy = vi.spyOn(TimerTable.prototype, 'set').mockImplementation(function (deadline, run) {
+    const get = () => {
+      reads += 1;
+      return deadline;
+    };
+    return Object.defineProperty(set.call(this, deadline, run), 'deadline', { get });
+  });
   const harness = new Harness({ config: { ...gossipPresets.dskit } });
   const merge = (state: number): void => {
-    const records = Array.from({ length: 20_000 }, (_, i) => {
+    const records = Array.from({ length: 2000 }, (_, i) => {
       const { addr, port, meta, versions, incarnation } = alive('b');
       return { name: `ghost-${i}`, addr, port, meta, versions, incarnation, state };
     });
@@ -140,5 +150,6 @@ test('a state with 20,000 invented members, all suspect a moment later, costs no
   harness.now += 3_600_000;
   harness.run((core, now) => core.handleTimeout(now));
   expect(harness.core.count('suspect')).toBe(0);
-  // It used to take half a minute.
-}, 15_000);
+  expect(reads / 2000).toBeGreaterThan(1);
+  expect(reads / 2000).toBeLessThan(100);
+});

@@ -166,5 +166,5 @@ test('the indexed queue sends the same packets as a linear scan', () => {
       expect(queues.take(OVERHEAD, packetBytes)).toEqual(model.take(OVERHEAD, packetBytes));
     }
   });
-  fc.assert(property, { seed: 1 });
+  fc.assert(property);
 });

@@ -125,7 +125,7 @@ describe('holding back', () => {
         if (s === 1320) expect(left).toEqual([...Object.keys(named('alive', alive, 0)), 'me']);
       }
     };
-    fc.assert(fc.property(...counts, forgetsTheDead), { seed: 1, numRuns: 30 });
+    fc.assert(fc.property(...counts, forgetsTheDead), { numRuns: 30 });
   });
 
   test('lasts its whole time for a newcomer to which the heartbeats look old', () => {

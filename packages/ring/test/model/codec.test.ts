@@ -116,7 +116,8 @@ describe('encoding', () => {
   });
 
   test('reading many small pieces takes linear time', () => {
-    const pieces = 200_000;
+    // So many that a quadratic reader would hang.
+    const pieces = 2_000_000;
     const body = new Uint8Array(2 * pieces).map((_, i) => (i % 2 === 0 ? 0x30 : i & 0x7f));
     const ring = readMessage(entry(body));
     expect(ring.get('a')?.tokens.size).toBe(64);
