@@ -49,20 +49,19 @@ step() {
     printf '\n=== %s: exit %s\n%s\n' "$name" "$status" "$(<"$log")"
     echo "$passed $failed $skipped" >>"$logs/counts"
     printf '%5s %5s  %s%s\n' "${wall:--}" "$((user + system))" "$name" "$( ((failed)) && echo '  FAILED')" >>"$logs/times"
-    grep '^flaky: ' "$log" >>"$logs/failures"
     # Viewers show only the end of a long log.
     if ((failed)); then printf '\n=== FAILED: %s\n%s\n' "$name" "$(tail -n 60 "$log")" >>"$logs/failures"; fi
   } 9>"$logs/lock"
   ((failed == 0))
 }
 
-# step_for_each COUNT COMMAND...: a step for each line of standard input, which is its last argument. COUNT run at a time.
-step_for_each() (
+# for_each COUNT COMMAND...: runs the command for each line of standard input, which is its last argument. COUNT run at a time.
+for_each() (
   count=$1
   shift
   while read -r argument; do
     while (($(jobs -rp | wc -l) >= count)); do wait -n; done
-    step "$argument" "$@" "$argument" &
+    "$@" "$argument" </dev/null &
   done
   wait
 )

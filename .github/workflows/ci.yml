@@ -4,21 +4,29 @@ on:
   push:
     branches: [main]
   pull_request:
+  schedule:
+    - cron: "17 2 * * *"
+
+env:
+  LEVEL: ${{ github.event_name == 'schedule' && 'nightly' || 'full' }}
 
 permissions:
   contents: read
 
 concurrency:
-  group: ci-${{ github.ref }}
+  group: ci-${{ github.event_name }}-${{ github.ref }}
   cancel-in-progress: ${{ github.event_name == 'pull_request' }}
 
 jobs:
-  desktop:
-    name: ${{ matrix.os }}
+  readme:
+    name: ${{ matrix.os }}, Node ${{ matrix.node }}
     strategy:
       fail-fast: false
       matrix:
-        os: [windows-latest, macos-latest]
+        include:
+          - { os: windows-latest, node: 24 }
+          - { os: macos-latest, node: 24 }
+          - { os: ubuntu-latest, node: 20 }
     runs-on: ${{ matrix.os }}
     timeout-minutes: 30
     steps:
@@ -28,7 +36,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v5
         with:
-          node-version: 22
+          node-version: ${{ matrix.node }}
           # The cache would look for pnpm, which the npm scripts fetch by themselves.
           package-manager-cache: false
       - name: Install and build
@@ -47,9 +55,9 @@ jobs:
         with:
           persist-credentials: false
       - id: list
-        run: echo "names=$(.ci/run parts | jq --raw-input --null-input --compact-output '[inputs]')" >>"$GITHUB_OUTPUT"
+        run: echo "names=$(.ci/run parts "$LEVEL" | jq --raw-input --null-input --compact-output '[inputs]')" >>"$GITHUB_OUTPUT"
 
-  full:
+  part:
     name: ${{ matrix.part }}
     needs: parts
     strategy:
@@ -59,7 +67,7 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 45
     container:
-      image: node:20-bookworm
+      image: node:24-bookworm
       # The interop tests create network namespaces, and the Kubernetes node a top-level cgroup.
       options: --privileged --init --cgroupns host
       # Buildah and containerd refuse overlay storage on the container's own overlay file system.
@@ -75,6 +83,13 @@ jobs:
         with:
           go-version: "1.26"
           cache-dependency-path: interop/go/go.sum
+      - uses: actions/cache@v4
+        # These parts build no release, and would save an empty cache.
+        if: ${{ !contains('unit static site kubernetes', matrix.part) }}
+        with:
+          path: ~/.cache/ml
+          key: ml-${{ hashFiles('interop/harness/releases.ts', 'interop/go/**') }}
+          restore-keys: ml-
       - uses: mamba-org/setup-micromamba@v2
         if: matrix.part == 'kubernetes'
         with:
@@ -82,6 +97,6 @@ jobs:
           init-shell: none
       - name: Own the checkout, so that git accepts it
         run: chown -R "$(id -u)" .
-      - run: .ci/run full "$PART"
+      - run: .ci/run "$LEVEL" "$PART"
         env:
           PART: ${{ matrix.part }}

@@ -93,8 +93,10 @@ async function buildServer(): Promise<string> {
 }
 
 async function build(program: GoProgram): Promise<string> {
-  await using _lock = await MachineLock.take(BUILD_DIR);
   const path = join(BIN_DIR, program);
+  // CI has built all of them, and even finding one current takes Go a second or two.
+  if (process.env['ML_GO_IS_BUILT'] !== undefined) return path;
+  await using _lock = await MachineLock.take(BIN_DIR);
   await mkdir(BIN_DIR, { recursive: true });
   const source =
     program === 'peer-current'

@@ -1,4 +1,5 @@
 import { createRequire } from 'node:module';
+import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 
@@ -11,8 +12,11 @@ export const REPOSITORY_DIR: string = join(INTEROP_DIR, '..');
 /** Everything built or installed for the interop tests; may be deleted at any time. */
 export const BUILD_DIR: string = join(INTEROP_DIR, '.build');
 
-/** Binaries built from `go/` and installed tools. */
-export const BIN_DIR: string = join(BUILD_DIR, 'bin');
+/** What takes minutes to build and is shared by all checkouts, such as past releases; may be deleted at any time. */
+export const CACHE_DIR: string = process.env['ML_CACHE_DIR'] ?? join(homedir(), '.cache/ml');
+
+/** Binaries built from `go/`. Go replaces one whose sources differ. */
+export const BIN_DIR: string = join(CACHE_DIR, 'bin');
 
 /** Arguments with which Node runs a program against the packages' sources, from any folder. */
 export const FROM_SOURCE: readonly string[] = [

@@ -9,7 +9,7 @@ import { entryPointsOf } from '../../tools/packaging/workspace.ts';
 import { bundleProgram } from './bundle-program.ts';
 import { HarnessError } from './errors.ts';
 import { MachineLock } from './machine-lock.ts';
-import { BUILD_DIR, REPOSITORY_DIR } from './paths.ts';
+import { BUILD_DIR, CACHE_DIR, REPOSITORY_DIR } from './paths.ts';
 import { PNPM, runCommand } from './run-command.ts';
 
 /** The released commits, oldest first. */
@@ -37,19 +37,29 @@ export function versionOf(commit: string): string {
   return JSON.parse(execFileSync('git', args, { cwd: REPOSITORY_DIR, encoding: 'utf8' })).version;
 }
 
-/** A release and those after it; with ML_ONLY_NEWEST_RELEASE set, only the last of them. */
-export function releasesSince(first: (typeof ALL_RELEASES)[number]): readonly string[] {
-  return ALL_RELEASES.slice(env['ML_ONLY_NEWEST_RELEASE'] ? -1 : ALL_RELEASES.indexOf(first));
+type Release = (typeof ALL_RELEASES)[number];
+
+const { ML_RELEASES: SCOPE = 'all' } = env;
+if (!['all', 'ends', 'newest'].includes(SCOPE))
+  throw new HarnessError(`ML_RELEASES is "${SCOPE}"; use all, ends or newest`);
+
+/** For checks of the API and of stored data: a release and all after it. With ML_RELEASES=newest, only the last. */
+export function releasesSince(first: Release): readonly string[] {
+  return ALL_RELEASES.slice(SCOPE === 'newest' ? -1 : ALL_RELEASES.indexOf(first));
+}
+
+/** The same for rolling upgrades, which take long. With ML_RELEASES=ends, only the first and the last. */
+export function deployedSince(first: Release): readonly string[] {
+  return releasesSince(first).filter(
+    (one) => SCOPE !== 'ends' || one === first || one === ALL_RELEASES.at(-1),
+  );
 }
 
 /** The releases that the working tree is checked against. */
 export const RELEASES: readonly string[] = releasesSince('00260a4');
 
 /** Those that have `@ml/cluster`. A rolling upgrade is tested from each. */
-export const CLUSTER_RELEASES: readonly string[] = releasesSince('f3c18ef');
-
-/** Set ML_RELEASES_DIR to share built releases between checkouts. */
-const { ML_RELEASES_DIR: CACHE_DIR = join(REPOSITORY_DIR, '.cache/releases') } = env;
+export const CLUSTER_RELEASES: readonly string[] = deployedSince('f3c18ef');
 
 /**
  * Extracts a commit from the git history, installs its locked dependencies and builds it. The result is cached.
@@ -58,7 +68,7 @@ const { ML_RELEASES_DIR: CACHE_DIR = join(REPOSITORY_DIR, '.cache/releases') } =
  * @throws {HarnessError} when the clone lacks the commit, or the build fails.
  */
 export async function builtRelease(commit: string): Promise<string> {
-  const checkout = join(CACHE_DIR, commit);
+  const checkout = join(CACHE_DIR, 'releases', commit);
   await using _lock = await MachineLock.take(`release ${commit}`);
   if (existsSync(checkout)) return checkout;
 

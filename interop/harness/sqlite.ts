@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { mkdir, realpath, rm, symlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { MachineLock } from './machine-lock.ts';
-import { BUILD_DIR } from './paths.ts';
+import { BUILD_DIR, CACHE_DIR } from './paths.ts';
 import { runCommand } from './run-command.ts';
 
 /** The oldest Node that we admit, and the newest. */
@@ -24,7 +24,7 @@ export async function nodeBinary(version: number | string): Promise<string> {
 
 /** A folder in which programs find better-sqlite3. Without optimisation it compiles in a fraction of the time. */
 export async function sqliteDriverDir(): Promise<string> {
-  const folder = join(BUILD_DIR, 'sqlite');
+  const folder = join(CACHE_DIR, `sqlite-abi-${process.versions.modules}`);
   await mkdir(folder, { recursive: true });
   await using _lock = await MachineLock.take(folder);
   if (existsSync(join(folder, 'node_modules/better-sqlite3/build/Release/better_sqlite3.node')))

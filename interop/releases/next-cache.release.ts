@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 
 import { ManagedProcess } from '../harness/managed-process.ts';
-import { programOnRelease, releasesSince } from '../harness/releases.ts';
+import { deployedSince, programOnRelease } from '../harness/releases.ts';
 
 async function start(...args: string[]) {
   const process = await ManagedProcess.start({ name: args[0], command: 'node', args });
@@ -13,7 +13,7 @@ async function start(...args: string[]) {
   return { address, ask };
 }
 
-test.for(releasesSince('e94de747'))(
+test.for(deployedSince('e94de747'))(
   'shareCache shares pages and revalidations with %s',
   async (release) => {
     const program = join(import.meta.dirname, 'next-cache.mjs');

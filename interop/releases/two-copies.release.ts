@@ -6,7 +6,7 @@ import { VirtualRuntime } from '@ml/runtime/virtual';
 import { SimNetwork } from '@ml/transport/sim';
 import { expect, test } from 'vitest';
 import { REPOSITORY_DIR } from '../harness/paths.ts';
-import { builtRelease, releasesSince } from '../harness/releases.ts';
+import { builtRelease, deployedSince } from '../harness/releases.ts';
 
 const CURRENT = 'the working tree';
 const KEYS = Array.from({ length: 20 }, (_, at) => `key ${at}`);
@@ -17,7 +17,7 @@ async function load(version: string, file: string) {
 }
 
 test.each(
-  releasesSince('9067563f').flatMap((release): [string, string][] => [
+  deployedSince('9067563f').flatMap((release): [string, string][] => [
     [CURRENT, release],
     [release, CURRENT],
   ]),

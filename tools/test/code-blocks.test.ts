@@ -115,7 +115,11 @@ function checkSimCommand([name = '', ...args]: readonly string[]): void {
 const SCRIPTS: Readonly<Record<string, string>> = JSON.parse(read('package.json')).scripts;
 const scriptOf = (command: string) => /^p?npm (?:run )?([\w:]+)/.exec(command)?.[1] ?? '';
 const partsOf = (command: string) => SCRIPTS[scriptOf(command)]?.split(' && ') ?? [];
-const CI_STEPS = read('.ci/run').match(/(?<=\bstep .* )p?npm .*/gm) ?? [];
+const CI_STEPS =
+  list('.ci')
+    .map(read)
+    .join('\n')
+    .match(/(?<=\bstep .* )p?npm .*/gm) ?? [];
 const CI_SCRIPTS = [...CI_STEPS, ...CI_STEPS.flatMap(partsOf)].map(scriptOf).filter(Boolean);
 
 /** Whether `.ci/run` runs this script of the root, or each script that it consists of. */

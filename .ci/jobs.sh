@@ -1,0 +1,132 @@
+# shellcheck shell=bash
+# What each level runs. A job is a test file, a benchmark, or a function of this file.
+
+files() { git ls-files --cached --others --exclude-standard "$@"; }
+
+# listed NAME: the files that .ci/NAME lists, in its order.
+listed() {
+  local pattern
+  while read -r pattern; do files --error-unmatch "$pattern" || return; done < <(grep -vE '^(#|$)' ".ci/$1")
+}
+
+# tests_of PATTERN...: the matching files that this level runs.
+tests_of() {
+  if at full; then files "$@"; else files "$@" | grep -Fxf <(listed "${level:?}"); fi
+}
+
+# Prints a line for each job: its part, its lane, and the job. Each folder of interop/ is a part.
+#   first:      before anything is prepared, as `npm test` must need only Node and npm
+#   background: needs CPU time but no real clock, so it takes what the other jobs leave
+#   queue:      real processes, which mostly wait
+#   alone:      asserts real times, so nothing runs beside it
+all_jobs() {
+  echo unit first unit_tests
+  echo unit background slow_tests
+  if at nightly; then
+    echo simulations background fresh_seeds
+    bench/quick.sh | awk '!/kubernetes/ { print "benchmarks queue", $0 }'
+  else
+    echo static background static_checks
+    echo simulations background simulations
+    echo unit queue socket_tests
+    echo packaging queue tarballs
+  fi
+  if at full; then
+    echo unit background package_wiring
+    echo site background site
+  fi
+  tests_of 'interop/*'.{interop,release,install}.ts ':!*/tarballs.install.ts' |
+    awk -F / '{ print $2, ($2 == "stress" ? "alone" : "queue"), $0 }'
+  at quick || echo kubernetes alone kubernetes
+}
+
+run_job() {
+  local test=(vitest run '--project='{interop,browser,releases,install} "$1")
+  case $1 in
+    # These download packages.
+    interop/frameworks/* | interop/packaging/*) step "$1" "${test[@]}" ;;
+    interop/*) step "$1" tools/isolated.sh "${test[@]}" ;;
+    */*) step "$1" bench/quick.sh "$1" ;;
+    *) "$1" ;;
+  esac
+}
+
+unit_tests() { step 'npm test' npm test; }
+
+slow_tests() { step 'slow unit tests' pnpm run test:slow --exclude '**/net/**' --exclude 'examples/**'; }
+
+socket_tests() {
+  local tests
+  mapfile -t tests < <(files '*/net/*.slow.test.ts')
+  step 'slow unit tests with sockets, and examples' vitest run --project={unit,examples} --maxWorkers 1 "${tests[@]}" examples/
+}
+
+# One file shows that a package's own test script works. `npm test` has run them all.
+package_wiring() {
+  local folder
+  for folder in packages/* apps/*; do
+    step "the test script of $folder" npm --prefix "$folder" test -- "$PWD/$(files "$folder/test/*.test.ts" ':!*.slow.*' ':!*/net/*' | sed -n 1p)"
+  done
+}
+
+# The languages that Biome does not read.
+lint_go_and_shell() {
+  local unformatted
+  unformatted=$(git ls-files -z '*.go' | xargs -0 gofmt -l) || return
+  [ -z "$unformatted" ] || { printf 'run gofmt -w on:\n%s\n' "$unformatted" && return 1; }
+  git ls-files -z .ci/run '*.sh' | xargs -0 shellcheck --severity=warning
+}
+
+static_checks() {
+  step 'types' pnpm run typecheck
+  step 'lint' pnpm run lint
+  step 'lint: Go and shell' lint_go_and_shell
+  step 'only the listed files need legacy/' tsx tools/without-legacy.ts
+  step 'nothing unused' pnpm run unused
+  step 'the public surface as committed' pnpm run api --check
+}
+
+# One seed has one outcome, whatever Node runs it: `ml-sim run ARGUMENTS...` on three of them ends with the same hash.
+same_trace() {
+  local version hash first
+  for version in 20 22 24; do
+    hash=$(npx --yes --prefer-offline -p "node@$version" -- node apps/sim/bin/ml-sim.js run "$@" --seed 7 | tail -n 1)
+    printf '%s on Node %s\n' "$hash" "$version"
+    first=${first:-$hash}
+    [[ $hash == 'trace sha256 '* && $hash == "$first" ]] || return 1
+  done
+}
+
+simulations() {
+  local tests
+  mapfile -t tests < <(tests_of '*.simulation.ts')
+  step 'simulations' pnpm run test:simulations "${tests[@]}"
+  step 'fuzzing: 2 s for each target' pnpm run fuzz all --seconds 2 --seed 1
+  step 'one trace on Node 20, 22 and 24' same_trace steady
+  at full || return 0
+  step 'one trace of a program' same_trace apps/sim/test/program/programs/counters.mjs --html /dev/null
+  step 'scenario big-ring' ml-sim run big-ring
+  step 'swarm: 20 fixed seeds' ml-sim swarm --seeds 20 --workers 2
+}
+
+fresh_seeds() {
+  step 'fuzzing: 10 s for each target' pnpm run fuzz all --seconds 10 --seed "$ML_TEST_SEED"
+  step 'swarm: 20 fresh seeds' ml-sim swarm --seeds 20 --first-seed "$ML_TEST_SEED" --workers 2
+  step 'search: 100 fresh seeds' pnpm run search:guarantees --seeds 100 --first-seed "$ML_TEST_SEED"
+}
+
+# One job, because each kind of tarball overwrites the other.
+tarballs() {
+  local readmes=()
+  at full || readmes=(kv ring cluster)
+  step 'entry points and types of the tarballs' pnpm run exports
+  step 'the examples of the READMEs and guides, as published' tsx tools/try-packages.ts "${readmes[@]}"
+  at full && step 'tarballs' tsx tools/packaging/pack.ts && run_job interop/packaging/tarballs.install.ts
+}
+
+site() { step 'site' pnpm run site; }
+
+kubernetes() {
+  step 'tarballs' tsx tools/packaging/pack.ts && step 'kubernetes: images' interop/kubernetes/images.sh || return
+  if at nightly; then run_job bench/kubernetes/main.ts; else step 'kubernetes' timeout 600 interop/kubernetes/run.sh; fi
+}
