@@ -12,7 +12,7 @@ const BROWSER = 'interop/browser/*.interop.ts';
 
 const project = (name: string, include: string[], more: object = {}) => ({
   extends: true as const,
-  test: { name, include, benchmark: { include: [] }, ...more },
+  test: { name, include, ...more },
 });
 
 export default defineConfig({
@@ -54,14 +54,6 @@ export default defineConfig({
       project('releases', ['interop/releases/*.release.ts'], SLOW),
       // Each way of installing and loading the packages, in empty projects.
       project('install', ['interop/packaging/*.install.ts'], SLOW),
-      {
-        extends: true,
-        test: {
-          name: 'bench',
-          include: [],
-          benchmark: { include: ['packages/*/bench/**/*.bench.ts'] },
-        },
-      },
     ],
   },
 });

@@ -28,7 +28,6 @@ fi
 
 pages=$(git diff bench/results && ls -R bench/results)
 case $1 in
-  *.bench.ts) vitest bench --run --project bench --reporter verbose "$1" ;;
   apps/server/bench/api.ts) tools/isolated.sh npm --prefix apps/server run bench ;;
   bench/advise/main.ts | apps/server/bench/probes.ts) tools/isolated.sh tsx --conditions=@ml/source "$1" ;;
   bench/crashes/main.ts) unshare --net tsx "$1" ;;
