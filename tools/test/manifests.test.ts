@@ -96,15 +96,19 @@ test('the StatefulSet accepts changes under the names of its Services', () => {
   for (const name of names) expect(unknownHostReason(`${name}:4040`, allowed)).toBeUndefined();
 });
 
-test.for([
-  'Dockerfile',
-  'kubernetes/ml-server.yaml',
-  'kubernetes/observer.yaml',
-  'sim-swarm-job.yaml',
-])('every image in %s has an exact version', (path) => {
-  const images = read(path).match(/(?<=image: |^FROM )(?!base )\S+/gm);
-  expect(images).toEqual([expect.stringMatching(/:\d+\.\d+\.\d+/)]);
+test('the image follows the newest release of one major version of Node', () => {
+  expect(read('Dockerfile').match(/(?<=^FROM )(?!base )\S+/gm)).toEqual([
+    expect.stringMatching(/^node:\d+-/),
+  ]);
 });
+
+test.for(['kubernetes/ml-server.yaml', 'kubernetes/observer.yaml', 'sim-swarm-job.yaml'])(
+  'every image in %s has an exact version',
+  (path) => {
+    const images = read(path).match(/(?<=image: )\S+/g);
+    expect(images).toEqual([expect.stringMatching(/:\d+\.\d+\.\d+/)]);
+  },
+);
 
 test('the systemd unit runs a valid command, and its example of a configuration is valid', () => {
   const [, command = ''] =

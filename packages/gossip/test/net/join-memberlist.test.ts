@@ -17,7 +17,7 @@ test('two calls make a cluster that knows its members and carries messages', asy
   );
   expect(Buffer.from(a.member(b.self.name)?.meta ?? []).toString()).toBe('http=3000');
   await b.sendReliable(a.self, Buffer.from('hello'));
-  await vi.waitFor(() => expect(received).toEqual(['hello']));
+  await expect.poll(() => received).toEqual(['hello']);
 });
 
 test('a mistake in the options is named, with the option that was meant', async () => {
