@@ -789,6 +789,9 @@ importers:
       '@nestjs/throttler-6.0':
         specifier: npm:@nestjs/throttler@6.0.0
         version: '@nestjs/throttler@6.0.0(@nestjs/common@12.7.2(reflect-metadata@0.2.2)(rxjs@7.8.2))(@nestjs/core@12.7.0)(reflect-metadata@0.2.2)'
+      '@redis/client':
+        specifier: 6.4.0
+        version: 6.4.0(@opentelemetry/api@1.10.0)
       '@types/node':
         specifier: 'catalog:'
         version: 20.19.43

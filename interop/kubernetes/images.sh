@@ -28,7 +28,7 @@ image() {
 }
 
 install_programs() {
-  local packages=(buildah catatonit containerd containernetworking-plugins iproute2 iptables mmdebstrap runc)
+  local packages=(buildah catatonit containerd containernetworking-plugins iproute2 iptables mmdebstrap redis-server runc)
   if ! dpkg --status "${packages[@]}" >/dev/null 2>&1; then
     apt-get update -qq
     DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends "${packages[@]}" >/dev/null
@@ -72,13 +72,14 @@ system_images() {
 # The scope is not ours on npm, so its lookups go to a closed port.
 npm_install() { npm install --silent --prefer-offline --no-audit --no-fund --@ml:registry=http://127.0.0.1:9/ "$@"; }
 
-shop_image() (
-  mkdir "$work/shop" && cd "$work/shop"
-  cp -r "$repository"/examples/service/{src,package.json} .
-  npm pkg delete dependencies.@ml/cluster devDependencies.@types/node
-  npm_install "$repository"/packs/ml-cluster-*.tgz
+# example_image NAME FOLDER: bundles an example, with the tarballs in place of the workspace's packages.
+example_image() (
+  mkdir "$work/$1" && cd "$work/$1"
+  cp -r "$repository/examples/$2"/{src,package.json} .
+  npm pkg delete dependencies.@ml/{cluster,kv,ring} devDependencies.@types/node
+  npm_install "$repository"/packs/ml-{cluster,kv,ring}-*.tgz
   npm run --silent bundle -- --log-level=warning
-  image shop:1 dist <"$repository/examples/service/deploy/Dockerfile"
+  image "$1:1" dist <"$repository/examples/$2/deploy/Dockerfile"
 )
 
 # The stage that builds from source takes minutes, and dockerfile.interop.ts runs it. Here the tarballs take its place.
@@ -100,7 +101,8 @@ product_image() {
 install_programs
 node_image
 system_images
-shop_image
+example_image shop service
+example_image consumer redis-streams
 server_image
 product_image
 buildah rmi --prune >/dev/null

@@ -4,12 +4,13 @@ import { loadavg } from 'node:os';
 import { parseArgs } from 'node:util';
 import { errorMessage } from '@ml/runtime';
 import { deleteAllPods } from './all-pods.ts';
+import { rollOutConsumers } from './consumers.ts';
 import { SCENARIOS } from './scenarios.ts';
 import { SERVER_CHECKS } from './servers.ts';
 import { type Outcome, Shop } from './shop.ts';
 
 const LOG_TAIL = 60;
-const CHECKS = { ...SERVER_CHECKS, 'all-pods': deleteAllPods };
+const CHECKS = { ...SERVER_CHECKS, 'all-pods': deleteAllPods, consumers: rollOutConsumers };
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,
