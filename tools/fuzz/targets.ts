@@ -19,6 +19,7 @@ import {
   partitionRingSeeds,
   ringSeeds,
 } from '../../packages/ring/fuzz/ring.ts';
+import { fuzzRingSync } from '../../packages/ring/fuzz/sync.ts';
 import { connectionSeeds, fuzzConnection } from '../../packages/transport/fuzz/connection.ts';
 import { compressedSeeds, fuzzLzw, fuzzSnappy } from '../../packages/wire/fuzz/compression.ts';
 import type { FuzzTarget } from './target.ts';
@@ -38,6 +39,7 @@ export const targets: Readonly<Record<string, FuzzTarget>> = {
   'kv-tasks': { run: fuzzTasks, seeds: taskSeeds },
   'kv-value': { run: fuzzValue, seeds: valueSeeds },
   ring: { run: fuzzRing, seeds: ringSeeds },
+  'ring-sync': { run: fuzzRingSync },
   'partition-ring': { run: fuzzPartitionRing, seeds: partitionRingSeeds },
   'tcp-connection': { run: fuzzConnection, seeds: connectionSeeds },
   messages: { run: fuzzMessages, seeds: messageSeeds },

@@ -104,8 +104,8 @@ export class Vectors implements Disposable {
     const codec = store.codecs.get(entry.codecId).heartbeats;
     if (codec === undefined || entry.deleted || this.#hasZones) return via === 'direct';
     const gossiper = this.#gossipers.get(key);
-    // Its author has chosen a broadcast, which must reach everybody.
-    if (via === 'gossip' && gossiper === undefined) return false;
+    const isPacket = via === 'gossip' || via === 'direct';
+    if (isPacket && gossiper === undefined) return false;
     // The codec may be new here, and the value a copy that is older than the vectors.
     if (before === undefined && gossiper) store.raise(key, gossiper.table.all(), 'vector');
     // The first copy of a ring is news only to this member.
@@ -114,7 +114,8 @@ export class Vectors implements Disposable {
     gossiper?.onStored(heartbeats, { isOwn: via === 'cas' });
     // Vectors list no tombstones, so a member that missed one would not notice.
     const isListed = heartbeats.length === items.length && gossiper?.table.isFull !== true;
-    if (via === 'gossip' || via === 'direct') return via === 'direct' && isListed;
+    // If its author has chosen a broadcast, that must reach everybody.
+    if (isPacket) return via === 'direct' && isListed;
     const isHeartbeat =
       isListed &&
       before !== undefined &&
