@@ -89,7 +89,7 @@ export interface JoinRingOptions {
   readonly instance?: Optional<InstanceIdentity> | undefined;
   /**
    * How this instance's heartbeats travel. `vectors`, the default: as 8 bytes each and within 2 seconds, while all members
-   * understand that and none fails. `broadcast`: always as the whole entry and at once, as in dskit. K-81
+   * understand that. `broadcast`: always as the whole entry and at once, as in dskit. K-81
    */
   readonly heartbeats?: 'vectors' | 'broadcast' | undefined;
   /** Default: `basic`. */

@@ -172,7 +172,7 @@ export const ringSection: SectionOf<RingFlags> = section({
     flag: 'ring.heartbeat-vectors',
     default: false,
     ...advanced,
-    help: 'Gossip only the timestamps of heartbeats while all members understand that and none fails. It saves most idle traffic, and delays a heartbeat by up to 2 seconds.',
+    help: 'Gossip only the timestamps of heartbeats while all members understand that. It saves most idle traffic, and delays a heartbeat by up to 2 seconds.',
   }),
   joinAfterMs: option(durationMs({ min: 0 }), {
     flag: 'ring.join-after',
