@@ -19,6 +19,7 @@ One running member is enough. Addresses are written as in the option join:
   -memberlist.bind-port        Default: any free port. Members must reach it.
   -server.http-listen-address  Default 127.0.0.1: the console has no login.
   -server.http-listen-port     Default 4040, or the next free one.
+  -server.allowed-hosts        The name of a proxy in front of the console.
   -ring.heartbeat-timeout, -ring.replication-factor,
   -ring.zone-awareness-enabled, -ring.excluded-zones
                                For all rings. Default: as in joinRing().

@@ -55,7 +55,7 @@ const httpSection: SectionOf<HttpConfig> = section(
       flag: 'server.allowed-hosts',
       default: [],
       category: 'advanced',
-      help: 'Host names under which mutating requests are accepted, besides the host name of this node, localhost and all IPs. *.example.com matches all subdomains, * any name.',
+      help: 'Host names under which mutating requests are accepted, besides the host name of this node, localhost and all IPs. *.example.com matches all subdomains, * any name. ml-server console on loopback needs them for reads of values too.',
     }),
     adminListenAddress: option(string(), {
       flag: 'server.admin-listen-address',

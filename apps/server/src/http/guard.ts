@@ -15,17 +15,34 @@ export interface ChangePolicy {
   readonly token?: (() => Promise<string>) | undefined;
   /** The URL of the only listener that takes them. Default: this one. */
   readonly onlyAt?: string | undefined;
+  /** Whether reads of values need an allowed host too. By DNS rebinding, any web page can reach a port on loopback. Default false. */
+  readonly guardsValues?: boolean;
 }
+
+/** The routes whose answers can hold a value of the store. */
+const VALUE_ROUTES = /^\/(api\/v1\/(kv|kv\/\*|kv-events|store\/\*)|memberlist)$/;
 
 /**
  * Refuses requests that change something unless the policy allows them. That is every request but GET and HEAD, so routes
  * need no check of their own. S-34 S-43
  */
 export function guardChanges(app: FastifyInstance, policy: ChangePolicy): void {
-  const { allowedHosts, token, onlyAt } = policy;
+  const { allowedHosts, token, onlyAt, guardsValues } = policy;
   app.addHook('onRequest', async (request, reply) => {
     const { method, headers } = request;
-    if (method === 'GET' || method === 'HEAD' || request.routeOptions.config.readsOnly) return;
+    if (method === 'GET' || method === 'HEAD' || request.routeOptions.config.readsOnly) {
+      const isGuarded = guardsValues && VALUE_ROUTES.test(request.routeOptions.url ?? '');
+      const unknown = isGuarded && unknownHostReason(headers.host, allowedHosts);
+      if (unknown)
+        await refuse(
+          request,
+          reply,
+          403,
+          unknown,
+          'Open the console at localhost, or start it with that flag.',
+        );
+      return;
+    }
     const reason =
       onlyAt === undefined
         ? (unknownHostReason(headers.host, allowedHosts) ?? crossOriginReason(headers))
@@ -49,13 +66,12 @@ async function refuse(
   reply: FastifyReply,
   status: 401 | 403,
   reason: string,
+  next: string = status === 401
+    ? 'On the command line, add --token-file with that file.'
+    : 'Send it to an address that takes changes, from a page of this node or from a program.',
 ): Promise<void> {
   if (!answersProblems(url)) return await sendText(reply, status, reason);
   const title = 'Not allowed';
-  const next =
-    status === 401
-      ? 'On the command line, add --token-file with that file.'
-      : 'Send it to an address that takes changes, from a page of this node or from a program.';
   return await sendProblem(reply, { status, title, detail: reason, next });
 }
 

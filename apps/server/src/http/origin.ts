@@ -23,7 +23,7 @@ export function crossOriginReason(headers: OriginHeaders): string | undefined {
 }
 
 /**
- * Why a request that changes something is refused for its Host header; `undefined` if it is allowed. A page whose own
+ * Why a request is refused for its Host header; `undefined` if it is allowed. A page whose own
  * name leads to this node counts as the same origin for a browser, so only the name distinguishes it from our pages. `allowed`
  * are names; `*.name` stands for all below a name, `*` for any. S-43
  */
