@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { EventFeeds } from '../../src/http/api/event-feed.ts';
 import { SimCluster } from '../support/cluster.ts';
+import { pagesOf } from '../support/pages.ts';
 
 test('a reader that is too slow loses events, is told how many, and costs no more memory', async () => {
   await using cluster = new SimCluster();
@@ -26,4 +27,35 @@ test('a reader that is too slow loses events, is told how many, and costs no mor
   gone.abort();
   expect((await events.next()).done).toBe(true);
   expect(feeds.readers).toBe(0);
+});
+
+test('an idle ring sends no instance, and after a crash the events keep up with /instances', async () => {
+  await using cluster = new SimCluster();
+  const [a, , c] = ['a', 'b', 'c'].map((name) =>
+    cluster.add(name, { config: { ring: { replicationFactor: 3, numTokens: 8 } } }),
+  );
+  await cluster.start(20_000);
+  const app = pagesOf(a, cluster);
+  const load = async () => (await app.inject('/api/v1/instances')).json();
+  const lasting = (all) => all.map(({ ring, gossip, ...rest }) => [rest, ring.state, gossip.state]);
+  let shown = await load();
+  const names = new Set();
+  const gone = new AbortController();
+  const reading = (async () => {
+    for await (const text of new EventFeeds(a.watch).read(a.watch.ring(), gone.signal)) {
+      const [, name, json] = /^event: (\w+)\ndata: (.*)/.exec(text);
+      const data = JSON.parse(json);
+      names.add(name);
+      if (name === 'instance') shown = shown.map((one) => (one.id === data.id ? data : one));
+    }
+  })();
+  await cluster.runtime.runFor(60_000);
+  expect([...names]).toEqual(['cluster', 'heartbeat']);
+  expect(shown[0].safeToRestart).toBe(true);
+  cluster.network.kill(c.ip);
+  await cluster.runtime.runFor(50_000);
+  expect(shown[0].safeToRestart).toBe(false);
+  expect(lasting(shown)).toEqual(lasting(await load()));
+  gone.abort();
+  await reading;
 });

@@ -55,6 +55,11 @@ export function heartbeatOf(instance: {
   return Math.max(instance.ring.heartbeat, heartbeats.get(instance.id) ?? 0);
 }
 
+type Change = (now: Snapshot) => Snapshot;
+
+/** What events have changed since the current read began. Its answer may be older than they are. */
+let changedDuringRead: Change[] | undefined;
+
 /** By how much the clock of the node is ahead of ours. */
 let aheadMs = 0;
 
@@ -72,7 +77,17 @@ export function follow(): void {
 }
 
 function followRing(ring: string | undefined, signal: AbortSignal): void {
-  const readAll = (): void => void readEverything(ring, signal);
+  // One read at a time, or an older answer could replace a newer one.
+  let reading = Promise.resolve();
+  let isQueued = false;
+  const readAll = (): void => {
+    if (isQueued || signal.aborted) return;
+    isQueued = true;
+    reading = reading.then(async () => {
+      isQueued = false;
+      await readEverything(ring, signal, readAll);
+    });
+  };
   // What was missed before a stream opens is read anew.
   const handlers: Record<string, (text: string) => void> = { open: readAll };
   const on = <K extends keyof EventData>(name: K, apply: (data: EventData[K]) => void): void => {
@@ -105,7 +120,14 @@ function followRing(ring: string | undefined, signal: AbortSignal): void {
   readStream(urlOf('events', { ring }), handlers, signal);
 }
 
-async function readEverything(ring: string | undefined, signal: AbortSignal): Promise<void> {
+async function readEverything(
+  ring: string | undefined,
+  signal: AbortSignal,
+  retry: () => void,
+): Promise<void> {
+  if (signal.aborted) return;
+  const changes: Change[] = [];
+  changedDuringRead = changes;
   try {
     const [now, story] = await Promise.all([
       readSnapshot({ ring }, snapshot.peek()?.tokens, signal),
@@ -113,18 +135,21 @@ async function readEverything(ring: string | undefined, signal: AbortSignal): Pr
     ]);
     batch(() => {
       heard(now.cluster.now);
-      snapshot.value = now;
+      snapshot.value = changes.reduce((before, next) => next(before), now);
       journal.value = story;
       problem.value = undefined;
     });
   } catch (error) {
     if (signal.aborted) return;
     if (error instanceof ApiError) problem.value = error.problem;
-    setTimeout(() => !signal.aborted && void readEverything(ring, signal), RETRY_MS);
+    setTimeout(retry, RETRY_MS);
+  } finally {
+    if (changedDuringRead === changes) changedDuringRead = undefined;
   }
 }
 
-function change(next: (now: Snapshot) => Snapshot): void {
+function change(next: Change): void {
+  changedDuringRead?.push(next);
   if (snapshot.value !== undefined) snapshot.value = next(snapshot.value);
 }
 

@@ -14,7 +14,7 @@ export const eventSchemas = {
       ids: z.array(z.string()).describe('Instances whose heartbeats arrived since the last event.'),
     })
     .meta({ id: 'HeartbeatEvent' }),
-  /** An instance whose state, health or member has changed. */
+  /** An instance that has changed in more than its heartbeat and round trip. */
   instance: instanceSchema,
   /** Tokens, addresses or the list of instances have changed: read instances and tokens again. */
   topology: z.object({ version: z.string() }).meta({ id: 'TopologyEvent' }),

@@ -1,5 +1,6 @@
 import type { MovedRange } from '@ml/ring/page';
 import { Mailbox } from '@ml/runtime';
+import type { ClusterView } from '../../contract/schema/cluster.ts';
 import type { EventData } from '../../contract/schema/events.ts';
 import type { InstanceView } from '../../contract/schema/instances.ts';
 import { clusterView } from '../../verdicts/cluster-view.ts';
@@ -16,13 +17,22 @@ const MAX_CHANGED = 50;
 /** Ranges in one `owners` event. An instance with 512 tokens moves about as many. */
 const MAX_MOVES = 2000;
 
+/** Fields that change all the time in an idle ring. */
+const TICKING = new Set(['now', 'heartbeat', 'rttMs', 'rttAt']);
+const AGE = /\d+ s old/g;
+
+/** The data of an event, which is sent again when its fingerprint changes. */
+interface Sent<View> {
+  readonly view: View;
+  readonly fingerprint: string;
+}
+
 /** What readers of a ring know already. */
 interface Known {
   readonly observed: RingSnapshot;
   readonly version: string;
-  /** What matters of each instance, by id. */
-  readonly instances: ReadonlyMap<string, string>;
-  readonly cluster: string;
+  readonly instances: ReadonlyMap<string, Sent<InstanceView>>;
+  readonly cluster: Sent<ClusterView>;
   readonly journalAdded: number;
 }
 
@@ -64,7 +74,7 @@ class RingFeed {
     const ids = this.#ring.heartbeats.recent;
     const texts = [
       eventText('heartbeat', { t: snapshot.observed.unixMs, ids }),
-      ...this.#instanceEvents(snapshot, before),
+      ...this.#instanceEvents(before),
       ...this.#ownerEvents(before.observed, snapshot.observed),
     ];
     const { journal } = this.#watch.cluster;
@@ -72,21 +82,21 @@ class RingFeed {
     for (const entry of journalViews(journal.entries()).slice(0, added).reverse()) {
       texts.push(eventText('journal', entry));
     }
-    if (this.#known.cluster !== before.cluster) {
-      texts.push(eventText('cluster', clusterView(snapshot)));
+    if (this.#known.cluster.fingerprint !== before.cluster.fingerprint) {
+      texts.push(eventText('cluster', this.#known.cluster.view));
     }
     for (const reader of this.#readers) for (const text of texts) reader.push(text);
   }
 
-  #instanceEvents(snapshot: ClusterSnapshot, before: Known): readonly string[] {
+  #instanceEvents(before: Known): readonly string[] {
     const { version, instances } = this.#known;
-    const changed = instanceViews(snapshot).filter(
-      ({ id }) => instances.get(id) !== before.instances.get(id),
+    const changed = [...instances.values()].filter(
+      ({ view, fingerprint }) => fingerprint !== before.instances.get(view.id)?.fingerprint,
     );
     if (version !== before.version || changed.length > MAX_CHANGED) {
       return [eventText('topology', { version })];
     }
-    return changed.map((view) => eventText('instance', view));
+    return changed.map(({ view }) => eventText('instance', view));
   }
 
   #ownerEvents(before: RingSnapshot, { inspection, unixMs: t }: RingSnapshot): readonly string[] {
@@ -108,33 +118,17 @@ class RingFeed {
     return {
       observed: snapshot.observed,
       version: snapshot.observed.version,
-      instances: new Map(instanceViews(snapshot).map((view) => [view.id, fingerprintOf(view)])),
-      cluster: JSON.stringify({ ...clusterView(snapshot), now: 0 }),
+      instances: new Map(instanceViews(snapshot).map((view) => [view.id, withFingerprint(view)])),
+      cluster: withFingerprint(clusterView(snapshot)),
       journalAdded: this.#watch.cluster.journal.added,
     };
   }
 }
 
-/** What is worth an event when it changes. */
-function fingerprintOf({
-  healthy,
-  ring,
-  gossip,
-  evidence,
-  crashed,
-  mayBeAlive,
-}: InstanceView): string {
-  return [
-    healthy,
-    evidence,
-    crashed,
-    mayBeAlive === undefined,
-    ring.state,
-    ring.healthy,
-    ring.readOnly,
-    gossip?.name,
-    gossip?.state,
-  ].join();
+/** Every field counts unless it is exempt, so that a new one cannot go stale in an open console. */
+function withFingerprint<View>(view: View): Sent<View> {
+  const text = JSON.stringify(view, (key, value) => (TICKING.has(key) ? undefined : value));
+  return { view, fingerprint: text.replace(AGE, '') };
 }
 
 function eventText<K extends keyof EventData>(name: K, data: EventData[K]): string {
