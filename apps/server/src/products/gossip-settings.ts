@@ -1,6 +1,7 @@
 import type { Place, Settings } from './facts.ts';
 import { LIFECYCLE_KEYS, lifecyclePlace } from './lifecycle.ts';
 import type { Product, ProductRing } from './product.ts';
+import { METASTORE_MIN_READY } from './pyroscope.ts';
 
 /** The timings and counts of the `memberlist` block. Its other keys are names, addresses and TLS. */
 const TUNING =
@@ -17,6 +18,7 @@ type Entry = readonly [yaml: string | undefined, value: string | undefined];
  */
 export function gossipSettingsOf(product: Product): Readonly<Record<string, string>> {
   const { main } = product.sources;
+  const metastore = product.sources.of(['metastore']) ?? main;
   const { read, absent } = architectureOf(product);
   // A default in an absent block would add that block, and so change the architecture.
   const mayBeSet = ([yaml = '']: Entry): boolean =>
@@ -27,6 +29,7 @@ export function gossipSettingsOf(product: Product): Readonly<Record<string, stri
       .map(([key, value]): Entry => [`memberlist.${key}`, value]),
     ...SWITCHES.map((yaml): Entry => [yaml, main.below({ yaml }).get('')]),
     ...read,
+    [METASTORE_MIN_READY.yaml, metastore.below(METASTORE_MIN_READY).get('')],
     ...product.rings.flatMap((ring) => ringEntries(product, ring)).filter(mayBeSet),
   ];
   return Object.fromEntries(

@@ -20,6 +20,7 @@ import { type Deployment, type FlatSettings, type Pod, treeOf } from './deployme
 const productSchema = z.object({
   name: z.enum(PRODUCT_NAMES).optional(),
   settings: z.record(z.string(), z.string()).optional(),
+  behindService: z.boolean().optional(),
   servers: z.array(z.string()),
 });
 const clusterSchema = z.object({
@@ -54,7 +55,11 @@ interface SeenRing {
 /** Asks an observer for its product's pods and settings. What is `given` replaces what it knows. @throws {SimUsageError | ConfigError} */
 export async function observedDeployment(
   get: AskObserver,
-  given: { readonly product?: ProductName | undefined; readonly settings?: FlatSettings },
+  given: {
+    readonly product?: ProductName | undefined;
+    readonly settings?: FlatSettings;
+    readonly isBehindService?: boolean | undefined;
+  },
 ): Promise<Deployment> {
   const ask = apiOf(get);
   const cluster = await ask(clusterSchema, 'cluster');
@@ -93,8 +98,10 @@ export async function observedDeployment(
   const { pods, unknown } = podsOf(product, seen, members);
   const outside = [...cluster.product.services, { name: OBSERVER, expected: known.servers.length }];
   const isOpen = rings.filter(({ facts }) => facts.takesData).length > 1;
+  const isBehindService = given.isBehindService ?? known.behindService;
   return {
     product,
+    isBehindService,
     settings: {
       ...(isOpen && flattened(data.facts.selectedBy ?? {})),
       ...configured,
@@ -111,6 +118,11 @@ export async function observedDeployment(
         ? ['The observer has no -product.config, so the settings are defaults.']
         : []),
       ...(given.settings === undefined ? seen.flatMap(assumptionOf) : []),
+      ...(isBehindService === undefined
+        ? [
+            'The observer does not say whether only ready pods get requests. If so, add behind_service: true.',
+          ]
+        : []),
       ...(unknown > 0
         ? [`Members left out, as neither a ring nor their name shows their component: ${unknown}.`]
         : []),

@@ -14,6 +14,7 @@ export const productEndpoint: Endpoint = endpoint({
   run: ({ watch: { knowledge, cluster } }) => ({
     name: knowledge.product?.facts.name,
     settings: knowledge.product?.hasConfig ? gossipSettingsOf(knowledge.product) : undefined,
+    behindService: knowledge.product && knowledge.isBehindService,
     servers: cluster.members().flatMap(({ name, meta }) => (decodeSettings(meta) ? name : [])),
   }),
 });
