@@ -114,6 +114,7 @@ async function open(options: ServerOptions, closer: Closer): Promise<Server> {
       version,
       gossip,
       isConsole: options.knowledge?.showsWorkers,
+      hasDerivedSeeds: options.knowledge?.hasDerivedSeeds,
       valuesFile: config.values.filePath === '' ? undefined : valuesFile(config.values.filePath),
       ...network,
     }),
@@ -212,7 +213,8 @@ async function servePages(
   const { httpListenAddress, httpListenPort, adminListenAddress } = config.server;
   const changes = await changePolicy(config);
   const serve = async (policy: ChangePolicy, where: ListenOptions): Promise<Address> => {
-    const app = httpServer(context, policy);
+    const guardsValues = knowledge?.showsWorkers === true && isLoopbackHost(where.host);
+    const app = httpServer(context, { guardsValues, ...policy });
     closer.defer(async () => await app.close());
     const port = await listen(app, where);
     const isAny = ['', '::', '0.0.0.0'].includes(where.host);

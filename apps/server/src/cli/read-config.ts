@@ -226,6 +226,7 @@ export function readConfig(
           : program.productBehindService === 'true',
       searchesProduct: isObserver && config.cluster.rejoinIntervalMs > 0 && !config.compat.strict,
       configHosts,
+      hasDerivedSeeds: joinMembers.length > config.memberlist.joinMembers.length,
       httpPort: program.productHttpPort || sidecarPort(config),
       skipsProbes: !program.productProbeReady,
       usesProductLabels: program.productRingLabels,

@@ -19,6 +19,8 @@ export interface RingKnowledge {
   readonly isBehindService?: boolean;
   /** This is the observer of a product or of workers, and rejoining is not turned off. */
   readonly searchesProduct?: boolean;
+  /** No configuration has a join address, so the seeds are the hosts of the URLs in `-product.config`. */
+  readonly hasDerivedSeeds?: boolean;
   /** The host of each URL in `-product.config`, with the HTTP port in the configuration that it served. */
   readonly configHosts?: readonly { readonly host: string; readonly port: number | undefined }[];
   /** `-product.http-port`, if it is set. */

@@ -123,7 +123,7 @@ export function wrongPort(at: string, right: string): Problem {
 export function separateSeeds(one: string, other: string): Problem {
   return {
     type: 'split',
-    cause: `${one} and ${other} are in separate clusters, which this node would merge`,
+    cause: `${one} and ${other} are in separate clusters, which a node that joins both would merge`,
     fix: 'If they belong together, list members of both in -memberlist.join everywhere. If not, remove one here and give each cluster its own -memberlist.cluster-label.',
   };
 }

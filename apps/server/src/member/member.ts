@@ -23,6 +23,7 @@ import { assertNever, Closer, onAbort, type Runtime } from '@ml/runtime';
 import { type Address, formatAddress, type Transport } from '@ml/transport';
 import type { ServerConfig } from '../config/server-config.ts';
 import { CheckedInstance, type HealthProbe } from './checked-instance.ts';
+import { DerivedSeeds } from './derived-seeds.ts';
 import { withNamespace } from './metric-names.ts';
 import { RoundTrips } from './round-trips.ts';
 import { decodeSettings, encodeSettings, withHttpAddress } from './shared-settings.ts';
@@ -43,6 +44,8 @@ export interface ClusterMemberOptions {
   readonly valuesFile?: ValuesFile | undefined;
   /** An observer without a ring of its own, which is a replica of the JSON values so that its writes last. Default false. */
   readonly isConsole?: boolean | undefined;
+  /** Nobody has configured the join addresses: they are the hosts of `-product.config`. Default false. */
+  readonly hasDerivedSeeds?: boolean | undefined;
   /** Settings of the gossip protocol that have no flag. */
   readonly gossip?: ClusterOptions['gossip'];
 }
@@ -95,6 +98,7 @@ const READINESS_CHECK_MS = 1000;
 export class ClusterMember implements AsyncDisposable {
   readonly cluster: Cluster;
   readonly roundTrips: RoundTrips;
+  readonly derivedSeeds: DerivedSeeds | undefined;
   readonly #observers: MemberObserver[] = [];
   readonly #options: ClusterMemberOptions;
   readonly #metrics: Registerer;
@@ -112,6 +116,9 @@ export class ClusterMember implements AsyncDisposable {
     const rings = createRingCodec(config.ring);
     this.roundTrips = new RoundTrips(runtime.clock);
     this.#meta = encodeSettings(config, version, hostname);
+    this.derivedSeeds = options.hasDerivedSeeds
+      ? new DerivedSeeds(config.memberlist.joinMembers, transport, () => this.cluster.kv)
+      : undefined;
     this.cluster = this.#closer.use(
       prepareCluster({
         ...own,
@@ -122,7 +129,7 @@ export class ClusterMember implements AsyncDisposable {
           ...(config.ring.partitionRings ? [partitionRingCodec] : []),
         ],
         runtime,
-        transport,
+        transport: this.derivedSeeds?.guarded() ?? transport,
         resolver,
         ping: this.roundTrips,
         meta: () => this.#meta,

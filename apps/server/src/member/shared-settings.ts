@@ -81,6 +81,11 @@ export function identityOf({
   return key === undefined || id === undefined ? undefined : { key, id };
 }
 
+/** Whether a member runs the observed product, and not ml-server. */
+export function isProducts(member: Pick<Member, 'meta'>): boolean {
+  return identityOf(member) === undefined;
+}
+
 /** What the member of an instance announces about the ring of `key`, if anything. */
 export function toldRing(
   member: Pick<Member, 'meta'> | undefined,

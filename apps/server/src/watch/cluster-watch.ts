@@ -166,6 +166,11 @@ export class ClusterWatch implements MemberObserver {
     );
   }
 
+  /** The gossip addresses of the processes in `-product.config` that are in another cluster, or in none. */
+  get outsiders(): readonly string[] {
+    return this.#member.derivedSeeds?.outside ?? [];
+  }
+
   /** Polls the rings from now on, until it is disposed. */
   start(): void {
     this.#timer ??= this.cluster.kv.runtime.timers.every(POLL_MS, () => this.#poll());
@@ -247,6 +252,7 @@ export class ClusterWatch implements MemberObserver {
     }
     if (this.cluster.kv.runtime.clock.now() >= this.#nextProbeMs) void this.probe();
     this.memberProbes?.poll(this.members, () => httpPorts(this.knowledge, this.rings));
+    this.#member.derivedSeeds?.poll();
     this.#search?.poll(this.members);
     const isSampled = this.cluster.kv.runtime.clock.now() >= this.#nextSampleMs;
     if (isSampled) {

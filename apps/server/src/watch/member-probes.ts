@@ -1,7 +1,7 @@
 import type { Runtime } from '@ml/runtime';
 import { groupBy } from '../contract/group-by.ts';
 import { withoutSuffix } from '../member/member-name.ts';
-import { identityOf } from '../member/shared-settings.ts';
+import { isProducts } from '../member/shared-settings.ts';
 import type { HttpEndpoint } from '../products/product.ts';
 import type { PortOf } from './http-ports.ts';
 import type { Member } from './member-snapshots.ts';
@@ -180,10 +180,6 @@ function pingWhileWaiting({ ping }: Probe): Probe['ping'] {
 /** A redirect or a 404 shows a wrong port or path. */
 function isFromProduct(answer: Answer): boolean {
   return answer === 200 || isUnready(answer);
-}
-
-export function isProducts(member: Member): boolean {
-  return identityOf(member) === undefined;
 }
 
 function isLive({ state }: Member): boolean {

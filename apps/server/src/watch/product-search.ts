@@ -1,6 +1,7 @@
 import type { MemberlistKv } from '@ml/kv';
 import { formatAddress } from '@ml/transport';
-import { isProducts, type MemberProbes } from './member-probes.ts';
+import { isProducts } from '../member/shared-settings.ts';
+import type { MemberProbes } from './member-probes.ts';
 import type { Member } from './member-snapshots.ts';
 import { ANSWER_LIMIT_MS } from './ready-probe.ts';
 

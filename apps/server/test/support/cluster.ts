@@ -75,6 +75,7 @@ export class SimCluster implements AsyncDisposable {
       knowledge?: RingKnowledge;
       probes?: Probes;
       listed?: boolean;
+      hasDerivedSeeds?: boolean;
       clockSkewMs?: number;
       /** The IP that it tells others; its own unless given. */
       advertised?: string;
@@ -106,6 +107,7 @@ export class SimCluster implements AsyncDisposable {
       metrics,
       version: '1.2.3',
       gossip: options.gossip,
+      hasDerivedSeeds: options.hasDerivedSeeds,
       valuesFile: options.valuesFile,
     });
     const made = new SimMember(

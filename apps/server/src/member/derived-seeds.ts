@@ -1,0 +1,179 @@
+import type { Member } from '@ml/gossip';
+import { NODE_STATE } from '@ml/gossip/wire';
+import type { MemberlistKv } from '@ml/kv';
+import { BoundedMap, timeoutSignal } from '@ml/runtime';
+import {
+  type Address,
+  DialError,
+  formatAddress,
+  parseAddress,
+  type Transport,
+} from '@ml/transport';
+import { askForState } from '../doctor/question.ts';
+import { isProducts } from './shared-settings.ts';
+
+const LOOKUP_LIMIT_MS = 2000;
+const REVIEW_MS = 10_000;
+/** Addresses that are asked for one host name, and members that are pinged. */
+const MAX_ASKED = 8;
+/** Members whose addresses are remembered. */
+const MAX_SEEN = 2000;
+
+/**
+ * Keeps an observer in one cluster if its seeds are only the hosts of `-product.config`. These may be separate
+ * installations, and one push/pull with each merges them for good. Every kind of join dials, so that is where it is stopped.
+ */
+export class DerivedSeeds {
+  readonly #seeds: readonly string[];
+  readonly #transport: Transport;
+  readonly #kv: () => MemberlistKv;
+  /** The seeds that were seen in the cluster. */
+  readonly #inside = new Set<string>();
+  readonly #outside = new Set<string>();
+  /** The address of each member, by name. Undefined once the cluster was found anew, as it may not be part of that. */
+  readonly #seen = new BoundedMap<string, string | undefined>(MAX_SEEN);
+  readonly #failures = new BoundedMap<string, DialError>(MAX_SEEN);
+  /** The address through which the cluster was joined. Behind NAT or a load balancer, it is no member's. */
+  #entrance: string | undefined;
+  #search: Promise<Address | undefined> | undefined;
+  #nextReviewMs = 0;
+
+  /** @param kv the store that uses {@link guarded}. */
+  constructor(seeds: readonly string[], transport: Transport, kv: () => MemberlistKv) {
+    this.#seeds = seeds;
+    this.#transport = transport;
+    this.#kv = kv;
+  }
+
+  /** The seeds whose processes are no members of the cluster. */
+  get outside(): readonly string[] {
+    return [...this.#outside];
+  }
+
+  /** The transport, but it opens streams to one cluster only. */
+  guarded(): Transport {
+    const dial: Transport['dial'] = async (to, options) =>
+      await this.#transport.dial(await this.#route(to), options);
+    return new Proxy(this.#transport, {
+      get: (transport, key) => {
+        const value: unknown = key === 'dial' ? dial : Reflect.get(transport, key);
+        return typeof value === 'function' ? value.bind(transport) : value;
+      },
+    });
+  }
+
+  /** Notes who is in the cluster, and warns of the seeds that are not. */
+  poll(): void {
+    const members = this.#members();
+    for (const { name, address } of members)
+      if (!this.#seen.has(name)) this.#seen.set(name, formatAddress(address));
+    const now = this.#kv().runtime.clock.now();
+    if (members.length === 0 || now < this.#nextReviewMs) return;
+    this.#nextReviewMs = now + REVIEW_MS;
+    for (const seed of this.#seeds) if (!this.#inside.has(seed)) void this.#review(seed);
+  }
+
+  /** @throws {DialError} for an address that may lead into another cluster */
+  async #route(to: Address): Promise<Address> {
+    const address = formatAddress(to);
+    // -memberlist.rejoin-seed-nodes replaces the seeds with the operator's own.
+    const isExplicit = this.#kv().seeds.entries.some((one) => !this.#seeds.includes(one));
+    if (isExplicit || this.#isKnown(address)) return to;
+    this.#search ??= this.#findCluster().finally(() => {
+      this.#search = undefined;
+    });
+    const found = await this.#search;
+    if (found !== undefined && address === this.#entrance) return found;
+    throw (
+      this.#failures.get(address) ??
+      new DialError('refused', `no member of the observed cluster answers at ${address}`)
+    );
+  }
+
+  /** A member that answers, or else the first seed that does. */
+  async #findCluster(): Promise<Address | undefined> {
+    const pings = this.#members()
+      .slice(0, MAX_ASKED)
+      .map(async (member) => {
+        await this.#kv().memberlist?.ping(member);
+        return member.address;
+      });
+    const member = await Promise.any(pings).catch((_noneAnswers) => undefined);
+    if (member !== undefined) return member;
+    const isFirst = this.#entrance === undefined && this.#seen.size === 0;
+    const asked = this.#seeds
+      .filter((seed) => isFirst || this.#inside.has(seed))
+      .map((seed) => [seed, this.#entranceAt(seed)] as const);
+    for (const [seed, asking] of asked) {
+      const address = await asking;
+      if (address === undefined) continue;
+      for (const [name] of [...this.#seen]) this.#seen.set(name, undefined);
+      this.#inside.add(seed);
+      this.#entrance = address;
+      return parseAddress(address);
+    }
+    return undefined;
+  }
+
+  /** One name can list several installations, so its other addresses count only once it lists no known one. */
+  async #entranceAt(seed: string): Promise<string | undefined> {
+    const all = await this.#addressesOf(seed);
+    if (all.some((one) => this.#isKnown(one))) return undefined;
+    const former = all.filter((one) => one === this.#entrance);
+    const addresses = former.length > 0 ? former : all.slice(0, MAX_ASKED);
+    const answers = await Promise.all(addresses.map((one) => this.#namesAt(one)));
+    return addresses[answers.findIndex((names) => names.length > 0)];
+  }
+
+  async #review(seed: string): Promise<void> {
+    const addresses = await this.#addressesOf(seed);
+    const isKnown = addresses.some((one) => this.#isKnown(one));
+    // A member may listen at more addresses than it advertises. Its answer has the whole store, so it is asked once.
+    const asked = isKnown || this.#outside.has(seed) ? [] : addresses.slice(0, MAX_ASKED);
+    const names = (await Promise.all(asked.map((one) => this.#namesAt(one)))).flat();
+    if (isKnown || names.some((name) => this.#seen.has(name))) {
+      this.#inside.add(seed);
+      this.#outside.delete(seed);
+      this.#entrance ??= addresses[0];
+    } else if (!this.#outside.has(seed)) {
+      this.#outside.add(seed);
+      this.#kv().runtime.log.warn(
+        { address: seed, fix: 'remove that URL, and give each installation its own observer' },
+        'a process in -product.config is no member of the observed cluster, so it is not joined',
+      );
+    }
+  }
+
+  #members(): readonly Member[] {
+    return (this.#kv().memberlist?.members() ?? []).filter(isProducts);
+  }
+
+  #isKnown(address: string): boolean {
+    const members = this.#kv().memberlist?.members() ?? [];
+    return (
+      members.some((one) => formatAddress(one.address) === address) ||
+      [...this.#seen.values()].includes(address)
+    );
+  }
+
+  /** Never rejects: the join itself reports a failed lookup. */
+  async #addressesOf(seed: string): Promise<readonly string[]> {
+    const { seeds, runtime } = this.#kv();
+    using limit = timeoutSignal(runtime, { limitMs: LOOKUP_LIMIT_MS, what: 'the lookup' });
+    const found = await seeds.addressesOf(seed, limit).catch((_reported) => []);
+    // DNS shuffles its answers, and a restarted observer should return to the same cluster.
+    return found.toSorted((a, b) => a.localeCompare(b));
+  }
+
+  /** The product's members that the process at an address knows. Asking does not join it. */
+  async #namesAt(address: string): Promise<readonly string[]> {
+    const { runtime, label } = this.#kv();
+    const to = parseAddress(address);
+    const answer = to && (await askForState(to, { transport: this.#transport, runtime, label }));
+    if (answer?.type === 'noConnection') this.#failures.set(address, answer.error);
+    else this.#failures.delete(address);
+    return (answer?.type === 'state' ? answer.state.records : [])
+      .filter(({ state, meta }) => state === NODE_STATE.alive && (!meta || isProducts({ meta })))
+      .map(({ name }) => name);
+  }
+}
