@@ -6,12 +6,15 @@ groups:
     rules:
       # The verdict alerts take the best view: a node that is cut off, or has a wrong clock, sees failures that are not there.
       # A verdict that rests on assumed settings has no series, unless no setting could change it.
+      # They fire while a path fails, if it has done so for over one of the last three minutes. A crash loop would reset a `for`.
       - alert: MlWritesFail
         expr: |
           min by (job, name) (
-            ml_product_failing_ratio{path="writes"} unless on (job, instance) ml_cluster_isolated == 1
+            ml_product_failing_ratio{path="writes"} unless on (job, instance) (ml_cluster_isolated == 1 or ml_product_unreachable == 1)
           ) > 0
-        for: 1m
+          and on (job) count_over_time(group by (job) (min by (job, name) (
+            ml_product_failing_ratio{path="writes"} unless on (job, instance) (ml_cluster_isolated == 1 or ml_product_unreachable == 1)
+          ) > 0)[3m:15s]) > 4
         labels:
           severity: critical
         annotations:
@@ -21,9 +24,11 @@ groups:
       - alert: MlQueriesFail
         expr: |
           min by (job, name) (
-            ml_product_failing_ratio{path="queries"} unless on (job, instance) ml_cluster_isolated == 1
+            ml_product_failing_ratio{path="queries"} unless on (job, instance) (ml_cluster_isolated == 1 or ml_product_unreachable == 1)
           ) == 1
-        for: 1m
+          and on (job) count_over_time(group by (job) (min by (job, name) (
+            ml_product_failing_ratio{path="queries"} unless on (job, instance) (ml_cluster_isolated == 1 or ml_product_unreachable == 1)
+          ) == 1)[3m:15s]) > 4
         labels:
           severity: critical
         annotations:
@@ -84,13 +89,16 @@ groups:
           summary: "No ml-server reports{{ with $labels.job }} for {{ . }}{{ end }}, so the alerts on writes and queries cannot fire"
           runbook_url: docs/guides/runbooks.md#mlnoverdict
 
+      # An observer that no member of its product answers cannot tell an outage from a firewall, so this alert takes over from
+      # those on writes and queries. It lasts through the starts of a crash loop. Any other node must be alone for two minutes.
       - alert: MlNodeIsolated
-        expr: ml_cluster_isolated == 1
-        for: 2m
+        expr: |
+          (count_over_time((ml_product_unreachable == 1)[3m:15s]) > 4 and max_over_time(ml_product_unreachable[1m:15s]) == 1)
+            or (ml_cluster_isolated == 1 and ml_cluster_isolated offset 2m == 1 and min_over_time(ml_cluster_isolated[2m]) == 1)
         labels:
           severity: critical
         annotations:
-          summary: "{{ $labels.instance }} sees no other member. A likely cause is that all others are down: for an observer, the whole product"
+          summary: "{{ $labels.instance }} has lost its cluster. Either it is cut off, or all others are down: for an observer, the whole product"
           runbook_url: docs/guides/runbooks.md#mlnodeisolated
 
       # Every node that answers Prometheus must be known to each of the others. A node alone has its own alert.

@@ -59,6 +59,7 @@ export function examineCluster(nodes: readonly NodeView[]): Diagnosis {
       problem:
         sharedIdProblem(nodes) ??
         unregisteredProblem(nodes) ??
+        addressProblem(nodes) ??
         issueProblem(nodes, ['address', 'gone', 'stuck', 'silent', 'suspected']),
     },
   ];
@@ -152,6 +153,19 @@ function issueProblem(
     }
   }
   return undefined;
+}
+
+function addressProblem(nodes: readonly NodeView[]): Problem | undefined {
+  const found = nodes.flatMap(({ cluster }) => cluster.product?.misaddressed ?? []);
+  if (found.length === 0) return undefined;
+  const troubles = new Set(
+    found.map(({ ring, id, trouble }) => `in the ring ${ring}, ${id} ${trouble}`),
+  );
+  return {
+    type: 'ring-address',
+    cause: listOf([...troubles], '; '),
+    fix: 'Set the address that it registers to its own IP, without a port, and restart it.',
+  };
 }
 
 /** Members whose rings have one name but different keys never see each other's instances. */

@@ -1,11 +1,20 @@
 // Verdicts that gossip alone would give, and that the probes contradict.
 import type { InstanceDesc } from '@ml/ring';
-import type { PartView } from '../contract/schema/cluster.ts';
+import type { PartView, ProductView } from '../contract/schema/cluster.ts';
+import { isProducts } from '../member/shared-settings.ts';
 import { ringAddress } from '../watch/http-ports.ts';
-import { excerpt } from '../watch/ready-probe.ts';
+import { excerpt, HANGS, isSilence, REFUSED } from '../watch/ready-probe.ts';
+import { isDialled } from '../watch/ring-hosts.ts';
 import { availabilityOf } from './availability.ts';
-import { CHECKS, EFFECTS, type Evidence, evidenceOf, troubleOf } from './evidence.ts';
+import { CHECKS, EFFECTS, type Evidence, evidenceOf, REJECTS, troubleOf } from './evidence.ts';
 import { type ClusterSnapshot, isPunctual } from './snapshot.ts';
+
+interface Finding {
+  readonly id: string;
+  readonly evidence: Evidence;
+  /** Continues a sentence that begins with the id. */
+  readonly trouble: string;
+}
 
 /** For a ring that works by gossip: "unknown" if it needs instances that requests may not reach. Otherwise undefined. */
 export function unreachablePart(
@@ -20,7 +29,10 @@ export function unreachablePart(
   const isReachable = instances.some(({ id }) => members.get(id)?.probe?.wasReached);
   const unreachable = instances
     .filter(({ id }) => !isDown(id) && !pinged.has(id))
-    .flatMap((instance) => findingOn(snapshot, instance, isReachable) ?? [])
+    .flatMap(
+      (instance) =>
+        addressFinding(snapshot, instance) ?? findingOn(snapshot, instance, isReachable) ?? [],
+    )
     .filter(
       ({ evidence }) => EFFECTS[evidence][hasHttpAddress ? 'httpRing' : 'grpcRing'] !== 'work',
     );
@@ -34,28 +46,69 @@ export function unreachablePart(
   return { name: ring.name, state: 'unknown', failing: 0, reason, check: CHECKS[first.evidence] };
 }
 
-function findingOn(
-  { members }: ClusterSnapshot,
+/** The running instances that clients may not reach at their ring address, even if the others make up for them. */
+export function misaddressedIn(rings: readonly ClusterSnapshot[]): ProductView['misaddressed'] {
+  const all = rings.flatMap((snapshot) =>
+    snapshot.observed.inspection.instances.flatMap((instance) => {
+      const { id, addr } = instance;
+      const found = snapshot.isDown(id) ? undefined : addressFinding(snapshot, instance);
+      return found ? { ring: snapshot.ring.name, id, addr, trouble: found.trouble } : [];
+    }),
+  );
+  return all.length > 0 ? all : undefined;
+}
+
+function addressFinding(
+  { watch, ring, members }: ClusterSnapshot,
   { id, addr }: InstanceDesc,
-  isReachable: boolean,
-): { readonly id: string; readonly evidence: Evidence; readonly trouble: string } | undefined {
+): Finding | undefined {
+  if (!isDialled(ring.rules)) return undefined;
   if (ringAddress(addr) === undefined) {
     const trouble = `has the malformed ring address “${excerpt(addr) ?? ''}”`;
     return { id, evidence: 'malformed', trouble };
   }
+  const failure = watch.ringHosts?.failureAt(addr);
+  const found = members.get(id);
+  // If it answers nowhere, the address is not to blame.
+  if (failure === undefined || typeof found?.probe?.answer !== 'number') return undefined;
+  const trouble = `answers at ${found.member.address.host}, but not at its ring address ${addr} (${failure})`;
+  return { id, evidence: 'misplaced', trouble };
+}
+
+function findingOn(
+  { members }: ClusterSnapshot,
+  { id }: InstanceDesc,
+  isReachable: boolean,
+): Finding | undefined {
   const member = members.get(id);
   const answer = member?.probe?.answer;
   if (member === undefined || answer === undefined || answer === 200) return undefined;
   const evidence = evidenceOf(member, isReachable);
-  const trouble = `is healthy in the ring, but ${troubleOf({ answer })}`;
+  const trouble = member.isRejected
+    ? REJECTS
+    : `is healthy in the ring, but ${troubleOf({ answer })}`;
   // An instance is down only once its heartbeats have stopped too, which the snapshot decides.
   return { id, evidence: evidence === 'down' ? 'silent' : evidence, trouble };
 }
 
-/** Whether all pods have fallen silent, in HTTP and in gossip. A firewall around this node looks the same as their loss. */
+/** How an observer has lost all members of its product. Undefined while one answers. Other observers do not count. */
+export function lossOf([main]: readonly ClusterSnapshot[]): ProductView['unreachable'] {
+  if (main?.observed.isNow !== true || !main.watch.observesProduct) return undefined;
+  const isAnswered = main.everyone.some(
+    ({ member, state, probe, isRejected }) =>
+      isProducts(member) && (isRejected || (state === 'alive' && probe?.ping !== 'missed')),
+  );
+  if (isAnswered) return undefined;
+  const answers = main.watch.memberProbes?.lastAnswers ?? [];
+  return answers.some((answer) => answer === REFUSED || answer === HANGS) ? 'stopped' : 'silent';
+}
+
+/** Whether gossip has lost all pods, and none was seen to stop. A firewall around this node looks the same as their loss. */
 export function hearsNoPod(rings: readonly ClusterSnapshot[]): boolean {
   const [main] = rings;
-  if (main?.observed.isNow !== true || main.watch.memberProbes?.areAllSilent !== true) return false;
+  const answers = main?.watch.memberProbes?.lastAnswers ?? [];
+  if (main?.observed.isNow !== true || answers.length === 0) return false;
+  if (!answers.every(isSilence)) return answers.includes(200) && lossOf(rings) === 'silent';
   const answersPings = main.everyone.some(
     ({ state, probe }) => state === 'alive' && probe?.ping === 'answered',
   );
@@ -72,7 +125,7 @@ export function unheard(part: PartView): PartView {
     ...part,
     state: 'unknown',
     failing: 0,
-    reason: 'no pod answers this node, in HTTP or in gossip',
+    reason: 'no pod answers the gossip of this node',
     check:
       'Check whether their machines are down, or a firewall or network policy cuts this node off.',
   };

@@ -12,7 +12,16 @@ import {
 } from '../watch/ready-probe.ts';
 
 /** What this node has seen of a pod. */
-export type Evidence = 'ready' | 'unready' | 'refused' | 'silent' | 'malformed' | 'down' | 'none';
+export type Evidence =
+  | 'ready'
+  | 'unready'
+  | 'refused'
+  | 'rejected'
+  | 'silent'
+  | 'misplaced'
+  | 'malformed'
+  | 'down'
+  | 'none';
 
 /**
  * How requests reach a pod: through a Service, which drops unready pods; directly; or at its address in a ring, which is
@@ -26,25 +35,39 @@ export const EFFECTS: Readonly<Record<Evidence, Readonly<Record<Route, PartView[
   ready:     { service: 'work',    direct: 'work',    httpRing: 'work',    grpcRing: 'work' },
   unready:   { service: 'fail',    direct: 'unknown', httpRing: 'work',    grpcRing: 'work' },
   refused:   { service: 'fail',    direct: 'fail',    httpRing: 'unknown', grpcRing: 'work' },
+  rejected:  { service: 'unknown', direct: 'unknown', httpRing: 'unknown', grpcRing: 'work' },
   silent:    { service: 'unknown', direct: 'unknown', httpRing: 'unknown', grpcRing: 'unknown' },
+  misplaced: { service: 'work',    direct: 'work',    httpRing: 'unknown', grpcRing: 'unknown' },
   malformed: { service: 'work',    direct: 'work',    httpRing: 'unknown', grpcRing: 'unknown' },
   down:      { service: 'fail',    direct: 'fail',    httpRing: 'fail',    grpcRing: 'fail' },
   none:      { service: 'unknown', direct: 'unknown', httpRing: 'work',    grpcRing: 'work' },
 };
+
+/** Continues a sentence that begins with the name of a `rejected` pod. */
+export const REJECTS = 'still gossips, but its HTTP port refuses this node';
+
+const FIREWALL =
+  'Check whether a firewall or network policy blocks only this node, or the clients and the other pods too.';
+const REGISTRATION = 'Check the address and port that the instance is configured to register with.';
 
 /** What an operator should check if evidence leaves a verdict unknown. */
 export const CHECKS: Readonly<Partial<Record<Evidence, string>>> = {
   unready:
     'An unready process may still serve, so try a request. If a Service or load balancer drops unready pods, set -product.behind-service=true.',
   refused: 'Check that the other pods can connect to the address in the ring.',
-  silent:
-    'Check whether a firewall or network policy blocks only this node, or the clients and the other pods too.',
-  malformed: 'Check the address and port that the instance is configured to register with.',
+  rejected: FIREWALL,
+  silent: FIREWALL,
+  misplaced: REGISTRATION,
+  malformed: REGISTRATION,
 };
 
 /** @param isReachable some pod of its component has answered, so this node has the right port and may connect to it. */
-export function evidenceOf({ probe, state }: MemberSnapshot, isReachable: boolean): Evidence {
+export function evidenceOf(
+  { probe, state, isRejected }: MemberSnapshot,
+  isReachable: boolean,
+): Evidence {
   if (probe?.answer === undefined || probe.answer === SHARES_HOST) return 'none';
+  if (isRejected) return 'rejected';
   const { answer, wasReached, ping } = probe;
   if (!wasReached && !(isReachable && (answer === REFUSED || isSilence(answer)))) return 'none';
   // A firewall drops this node's ping too. A suspicion shows that the other members have tried as well.

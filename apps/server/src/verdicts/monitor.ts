@@ -1,6 +1,7 @@
 import type { Registerer } from '@ml/metrics';
 import type { ClusterWatch } from '../watch/cluster-watch.ts';
 import { availabilityOf, fails, isBlind } from './availability.ts';
+import { lossOf } from './conflicts.ts';
 import { judgeSpare } from './judgement.ts';
 import { holdsData } from './needs.ts';
 import { servicePart } from './pods.ts';
@@ -127,6 +128,11 @@ function exportProduct(
         }
       }
     },
+  });
+  metrics.gauge({
+    name: 'ml_product_unreachable',
+    help: '1 if this node observes a product, and no member of that product answers its gossip, else 0. Other observers do not count.',
+    collect: (gauge) => gauge.set(Number(lossOf(snapshots()) !== undefined)),
   });
   metrics.gauge({
     name: 'ml_product_unchecked',

@@ -13,10 +13,14 @@ export function sizeOf({ facts, pods, ordinals }: ServiceState): number {
   return facts.voters === undefined ? pods.length : Math.max(facts.voters, ordinals, pods.length);
 }
 
-/** Whether requests to a component that does not gossip work. */
+/**
+ * Whether requests to a component that does not gossip work.
+ * @param isRejected pods that gossip refuse this node although they run, so these may too.
+ */
 export function servicePart(
   { facts, pods, problem, wasReady }: ServiceState,
   route: Route,
+  isRejected: boolean = false,
 ): PartView {
   const { component: name, voters } = facts;
   const unknown = (reason: string): PartView => ({ name, state: 'unknown', failing: 0, reason });
@@ -26,6 +30,11 @@ export function servicePart(
   const needed = voters === undefined ? 1 : quorumOf({ count: pods.length });
   if (ready > 0 && pods.length - stopped >= needed) return { name, state: 'work', failing: 0 };
   if (problem !== undefined) return unknown(problem);
+  if (isRejected && stopped > 0 && stopped === pods.length)
+    return {
+      check: CHECKS.rejected,
+      ...unknown('all pods refuse this node, as do others that run'),
+    };
   const [first] = pods;
   // A wrong port or a network policy makes all pods fail alike.
   const isConclusive =

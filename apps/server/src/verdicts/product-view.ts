@@ -11,7 +11,7 @@ import {
   lostComponents,
   neededComponents,
 } from './components.ts';
-import { hearsNoPod, unheard, unreachablePart } from './conflicts.ts';
+import { hearsNoPod, lossOf, misaddressedIn, unheard, unreachablePart } from './conflicts.ts';
 import type { Route } from './evidence.ts';
 import { healthyOf, judgePartitions, quorumOf, shareOf } from './judgement.ts';
 import { holdsData, isNeeded, isRuledOut, needsOf } from './needs.ts';
@@ -144,6 +144,9 @@ export function productView(
         : undefined,
     components: views.length > 0 ? views : undefined,
     unprobed: unprobedWords(probed),
+    unreachable: lossOf(rings),
+    misaddressed: misaddressedIn(rings),
+    outsiders: watch.outsiders.length > 0 ? watch.outsiders : undefined,
     unavailable: rings
       .filter(holdsData)
       .flatMap((snapshot) => unavailableOf(snapshot))
@@ -200,9 +203,10 @@ function serviceParts(
   path: Path,
   route: Route,
 ): readonly PartView[] {
+  const isRejected = main?.everyone.some((member) => member.isRejected);
   return services
     .filter(({ facts }) => facts.needs[path])
-    .map((service) => servicePart(service, route))
+    .map((service) => servicePart(service, route, isRejected))
     .map((part) => {
       if (main?.observed.isNow !== true) return unknown(part.name, 'past probes are not recorded');
       return part.state === 'fail' && isPartitioned(main)

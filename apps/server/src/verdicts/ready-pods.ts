@@ -6,7 +6,15 @@ import { SHARES_HOST } from '../watch/member-probes.ts';
 import type { MemberSnapshot } from '../watch/member-snapshots.ts';
 import type { RingRules } from '../watch/ring-rules.ts';
 import { isRunning, podOf } from './components.ts';
-import { CHECKS, EFFECTS, type Evidence, evidenceOf, type Route, troubleOf } from './evidence.ts';
+import {
+  CHECKS,
+  EFFECTS,
+  type Evidence,
+  evidenceOf,
+  REJECTS,
+  type Route,
+  troubleOf,
+} from './evidence.ts';
 import type { ClusterSnapshot } from './snapshot.ts';
 
 /** A gossiping component, with the evidence about each of its pods. */
@@ -28,7 +36,15 @@ interface ProbedPod {
 
 /** What clients reach through the Service of a single binary. Its other components are in the same process. */
 const ENTRANCES = ['distributor', 'query-frontend'];
-const BEST_FIRST: readonly Evidence[] = ['ready', 'unready', 'silent', 'refused', 'none', 'down'];
+const BEST_FIRST: readonly Evidence[] = [
+  'ready',
+  'unready',
+  'silent',
+  'rejected',
+  'refused',
+  'none',
+  'down',
+];
 const STATES: Readonly<Partial<Record<Evidence, ComponentView['pods'][number]['state']>>> = {
   ready: 'ready',
   unready: 'unready',
@@ -169,6 +185,7 @@ function probedPod(
   if (!isMember || !isProbing) return { id, isMember, evidence: 'none' };
   const evidence = evidenceOf(member, isReachable);
   const { answer, body } = member.probe ?? {};
+  if (evidence === 'rejected') return { id, isMember, evidence, trouble: REJECTS };
   if (answer === undefined) return { id, isMember, evidence, trouble: NOT_ASKED };
   const trouble =
     answer === SHARES_HOST ? 'shares its IP with another member' : troubleOf({ answer, body });
@@ -220,7 +237,7 @@ export function unprobedWords(components: readonly ProbedComponent[]): string | 
   if (first === undefined) return undefined;
   const { size } = new Set(pods.map(({ id }) => id));
   const lead = `This node cannot ask /ready of ${size === 1 ? 'one pod' : `${size} pods`}`;
-  const silent = pods.find(({ evidence }) => evidence === 'silent');
+  const silent = pods.find(({ evidence }) => evidence === 'silent' || evidence === 'rejected');
   return silent === undefined
     ? `${lead}, and judges by gossip there: ${first.id} ${first.trouble}. Allow HTTP from this node, or set -product.http-port.`
     : `${lead}: ${silent.id} ${silent.trouble}.`;

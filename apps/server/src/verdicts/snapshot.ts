@@ -1,5 +1,6 @@
 import type { InstanceDesc } from '@ml/ring';
 import type { InstanceView } from '../contract/schema/instances.ts';
+import { withoutSuffix } from '../member/member-name.ts';
 import type { ClusterWatch } from '../watch/cluster-watch.ts';
 import {
   type MemberSnapshot,
@@ -15,6 +16,9 @@ const PROPAGATION_MS = 15_000;
 
 /** A heartbeat that arrives within this time after a crash may have been sent before it. */
 const IN_FLIGHT_MS = 3000;
+
+/** By then gossip suspects a process that has crashed. */
+const SUSPICION_MS = 30_000;
 
 /** A snapshot of a ring and of the gossip members: the input of most verdicts. */
 export interface ClusterSnapshot {
@@ -41,17 +45,50 @@ export interface ClusterSnapshot {
 export function membersAt(watch: ClusterWatch, atUnixMs?: number): readonly MemberSnapshot[] {
   const members = memberSnapshots(watch.members, watch.cluster.journal.entries(), atUnixMs);
   const probes = atUnixMs === undefined ? watch.memberProbes : undefined;
-  return probes ? members.map((one) => withProbe(one, probes.of(one.member.name))) : members;
+  return probes ? members.map((one) => withProbe(watch, one, probes.of(one.member.name))) : members;
 }
 
 /** A dead member that answers again was frozen or partitioned. Gossip may take a minute to readmit it. */
-function withProbe(snapshot: MemberSnapshot, probe: Probe | undefined): MemberSnapshot {
+function withProbe(
+  watch: ClusterWatch,
+  snapshot: MemberSnapshot,
+  probe: Probe | undefined,
+): MemberSnapshot {
   const { member, state, sinceUnixMs, accuser, confirmedBy } = snapshot;
   const isBack =
     state === 'dead' &&
     typeof probe?.answer === 'number' &&
     probe.sinceUnixMs > (sinceUnixMs ?? Number.POSITIVE_INFINITY);
-  return { member, state: isBack ? 'suspect' : state, sinceUnixMs, accuser, confirmedBy, probe };
+  const isRejected = probe?.answer === REFUSED && runsOn(watch, snapshot, probe);
+  return {
+    member,
+    state: isBack ? 'suspect' : state,
+    sinceUnixMs,
+    accuser,
+    confirmedBy,
+    probe,
+    isRejected,
+  };
+}
+
+/** Whether a process that has served shows signs of life since its port began to refuse. */
+function runsOn(watch: ClusterWatch, { member, state }: MemberSnapshot, probe: Probe): boolean {
+  if (probe.hasServed !== true || state === 'dead' || state === 'left') return false;
+  const unixMs = watch.cluster.kv.runtime.clock.unixMs();
+  const entries = watch.rings.flatMap((ring) => {
+    const instance = ring.stored.get(member.name) ?? ring.stored.get(withoutSuffix(member.name));
+    return instance === undefined ? [] : { ring, instance };
+  });
+  // A firewall may reject this node's pings too, but not those of the other members.
+  const answersPings =
+    probe.ping === 'answered' || (state === 'alive' && unixMs - probe.sinceUnixMs > SUSPICION_MS);
+  if (entries.length === 0) return answersPings;
+  return entries.some(({ ring, instance }) => {
+    const { ms } = ring.silenceOf(instance, unixMs);
+    return unixMs - ms >= probe.sinceUnixMs + IN_FLIGHT_MS
+      ? ms <= ring.rules.periodMs.value + PROPAGATION_MS
+      : answersPings && isPunctual(ring, instance, unixMs);
+  });
 }
 
 /** A ring snapshot with its replication settings, without member states. */
@@ -130,8 +167,8 @@ function crashesOf(
   const crashed = new Set<string>();
   const pinged = new Set<string>();
   for (const instance of inspection.instances) {
-    const { probe, state } = members.get(instance.id) ?? {};
-    if (state === 'dead' || state === 'left') continue;
+    const { probe, state, isRejected } = members.get(instance.id) ?? {};
+    if (state === 'dead' || state === 'left' || isRejected) continue;
     if (probe?.wasReached !== true || typeof probe.answer !== 'string') continue;
     const isGone = probe.answer === REFUSED || (probe.answer !== HANGS && reachesSome);
     const lastHeartbeat = unixMs - ring.silenceOf(instance, unixMs).ms;

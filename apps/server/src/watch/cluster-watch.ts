@@ -16,6 +16,7 @@ import type { Member } from './member-snapshots.ts';
 import { PodWatch, type Probes, type ServiceState } from './pod-watch.ts';
 import { ProductSearch } from './product-search.ts';
 import { PROBE_MS } from './ready-probe.ts';
+import { RingHosts } from './ring-hosts.ts';
 import { type RingRules, rulesOf } from './ring-rules.ts';
 import { RingWatch } from './ring-watch.ts';
 import { type KnownRing, knownRings, ringIn, ringNamed, storedRing } from './rings.ts';
@@ -38,6 +39,7 @@ export class ClusterWatch implements MemberObserver {
   readonly knowledge: RingKnowledge;
   /** Undefined without a product, or if the probes are off. */
   readonly memberProbes: MemberProbes | undefined;
+  readonly ringHosts: RingHosts | undefined;
   readonly verdicts: Readonly<Record<'writes' | 'queries', VerdictHistory>> = {
     writes: new VerdictHistory(),
     queries: new VerdictHistory(),
@@ -81,6 +83,7 @@ export class ClusterWatch implements MemberObserver {
       : [];
     const ping = async (to: Member) => await member.cluster.kv.memberlist?.ping(to);
     this.memberProbes = http && used && new MemberProbes(http, runtime, used.askReady, ping);
+    this.ringHosts = http && used && new RingHosts(http, used.askReady);
     this.#search = knowledge.searchesProduct
       ? new ProductSearch(member.cluster.kv, this.memberProbes, knowledge.showsWorkers)
       : undefined;
@@ -156,6 +159,10 @@ export class ClusterWatch implements MemberObserver {
     return this.#pollsSinceJoin >= POLLS_TO_SYNC;
   }
 
+  get observesProduct(): boolean {
+    return this.knowledge.product !== undefined && this.#member.ringFlags.mode === 'observer';
+  }
+
   /** An observer with no address to join, which no member has joined either. */
   get lacksSeeds(): boolean {
     const { ringFlags, memberlistFlags } = this.#member;
@@ -211,6 +218,8 @@ export class ClusterWatch implements MemberObserver {
   /** Brings {@link services} up to date. Never rejects. */
   async probe(): Promise<void> {
     this.#nextProbeMs = this.cluster.kv.runtime.clock.now() + PROBE_MS;
+    const ports = () => httpPorts(this.knowledge, this.rings);
+    void this.ringHosts?.probe(this.rings, this.cluster.members(), ports);
     await Promise.all(this.#pods.map((pods) => pods.probe()));
     if (this.#pods.length > 0) this.#serviceProbes++;
   }

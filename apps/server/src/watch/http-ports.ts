@@ -18,8 +18,9 @@ export function ringAddress(
   const [, name, digits] = ADDRESS.exec(addr) ?? [];
   const port = Number(digits);
   if (name === undefined || port < 1 || port > 65_535) return undefined;
-  const host = name.replace(/^\[|\]$/g, '');
-  return { host: host === name ? host : (canonicalIp(host) ?? host), port };
+  // An address setting that includes the port makes Go register `[ip:port]:port`.
+  const host = name.startsWith('[') ? canonicalIp(name.slice(1, -1)) : name;
+  return host === undefined ? undefined : { host, port };
 }
 
 /** Finds a pod's port in the rings that have HTTP addresses, or else in the configuration of its host or its component. */

@@ -8,8 +8,7 @@ import type { Member } from './member-snapshots.ts';
 import {
   type Answer,
   type AskReady,
-  isSilence,
-  isUnready,
+  isFromProduct,
   PROBE_MS,
   type Probe,
   REFUSED,
@@ -22,6 +21,8 @@ const MAX_MEMBERS = 2000;
 const DEAD_MS = 900_000;
 /** Gossip readmits a dead member within a few push/pulls. If it does not, another process is answering. */
 const READMISSION_MS = 90_000;
+/** No process that shuts down gossips for this long after it has closed its port. */
+const SHUTDOWN_MS = 60_000;
 
 /** The answer for a member whose host has other members too, unless its own port is known. One must not answer for another. */
 export const SHARES_HOST = 'another member has its IP';
@@ -50,6 +51,8 @@ export class MemberProbes {
   #entries = new Map<string, Entry>();
   #nextRoundMs = 0;
   #changes = 0;
+  /** A firewall rejects this node's requests, so it will never see a new process listen. */
+  #isRejected: boolean = false;
 
   constructor(http: HttpEndpoint, runtime: Runtime, askReady: AskReady, ping: Ping) {
     this.#http = http;
@@ -63,14 +66,13 @@ export class MemberProbes {
     return this.#changes;
   }
 
-  /** Whether the members that were alive last have all fallen silent, rather than left or closed their ports. */
-  get areAllSilent(): boolean {
+  /** The answers of the members that were alive last. One that has left counts as refusing. */
+  get lastAnswers(): readonly (Answer | undefined)[] {
     const reached = [...this.#entries.values()].filter(({ probe }) => probe.wasReached);
     const lastUnixMs = Math.max(...reached.map(({ aliveUnixMs }) => aliveUnixMs));
-    const last = reached.filter(({ aliveUnixMs }) => aliveUnixMs === lastUnixMs);
-    return (
-      last.length > 0 && last.every(({ probe, hasLeft }) => !hasLeft && isSilence(probe.answer))
-    );
+    return reached
+      .filter(({ aliveUnixMs }) => aliveUnixMs === lastUnixMs)
+      .map(({ probe, hasLeft }) => (hasLeft ? REFUSED : probe.answer));
   }
 
   /** Undefined for a member that is not asked. */
@@ -106,7 +108,12 @@ export class MemberProbes {
       const { name, address } = member;
       const pod = withoutSuffix(name);
       const entry = before.get(name) ?? {
-        probe: { answer: undefined, sinceUnixMs: unixMs, wasReached: reached?.has(pod) === true },
+        probe: {
+          answer: undefined,
+          sinceUnixMs: unixMs,
+          wasReached: reached?.has(pod) === true,
+          hasServed: this.#isRejected,
+        },
         port: undefined,
         hasLeft: false,
         isAsking: false,
@@ -141,11 +148,13 @@ export class MemberProbes {
     entry.isAsking = false;
     const { answer, body } = reply;
     if (answer !== before.answer) {
+      if (typeof answer === 'number') this.#isRejected = false;
       this.#update(entry, {
         answer,
         body,
         sinceUnixMs: this.#runtime.clock.unixMs(),
         wasReached: before.wasReached || isFromProduct(answer),
+        hasServed: before.hasServed || isFromProduct(answer),
         ping: isPinged && typeof answer === 'string' ? pingWhileWaiting(before) : undefined,
       });
     } else if (body !== before.body) this.#update(entry, { body });
@@ -153,7 +162,16 @@ export class MemberProbes {
     if (pinging === undefined || typeof answer !== 'string') return;
     const [{ status }] = await pinging;
     if (entry.probe.sinceUnixMs === sinceUnixMs)
-      this.#update(entry, { ping: status === 'fulfilled' ? 'answered' : 'missed' });
+      this.#recordPing(entry, status === 'fulfilled' ? 'answered' : 'missed');
+  }
+
+  #recordPing(entry: Entry, ping: Probe['ping']): void {
+    const { answer, sinceUnixMs, ping: before } = entry.probe;
+    const unixMs = this.#runtime.clock.unixMs();
+    const wasRunning = answer === REFUSED && before === 'answered';
+    // Behind a firewall that rejects, this is the only sign of a crash. Earlier heartbeats no longer speak against it.
+    if (ping !== before) this.#update(entry, wasRunning ? { ping, sinceUnixMs: unixMs } : { ping });
+    else if (wasRunning && unixMs - sinceUnixMs > SHUTDOWN_MS) this.#isRejected = true;
   }
 
   #update(entry: Entry, change: Partial<Probe>): void {
@@ -162,24 +180,15 @@ export class MemberProbes {
   }
 }
 
-/** While a firewall hides a pod's port, the ping is repeated if it was missed, or if gossip has come to suspect the pod. */
+/** While a firewall drops requests, the ping is repeated if it was missed, or if gossip has come to suspect the pod. */
 function needsPing({ state }: Member, before: Probe, answer: Answer): boolean {
+  if (answer === REFUSED) return before.hasServed === true;
   if (typeof answer !== 'string' || !before.wasReached) return false;
-  if (answer !== REFUSED)
-    return answer !== before.answer || before.ping !== 'answered' || state === 'suspect';
-  // A restarted pod gossips before it listens, so only a process that has served can clear itself by a ping.
-  return (
-    answer !== before.answer && (typeof before.answer === 'number' || before.ping === 'answered')
-  );
+  return answer !== before.answer || before.ping !== 'answered' || state === 'suspect';
 }
 
 function pingWhileWaiting({ ping }: Probe): Probe['ping'] {
   return ping === 'missed' ? ping : 'pending';
-}
-
-/** A redirect or a 404 shows a wrong port or path. */
-function isFromProduct(answer: Answer): boolean {
-  return answer === 200 || isUnready(answer);
 }
 
 function isLive({ state }: Member): boolean {

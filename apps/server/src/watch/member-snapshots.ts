@@ -21,6 +21,8 @@ export interface MemberSnapshot {
   readonly confirmedBy: readonly string[];
   /** What its `/ready` says. Only for a product's members, and only now. */
   readonly probe?: Probe | undefined;
+  /** Its port refuses this node although its process runs on, as behind a firewall that rejects. */
+  readonly isRejected?: boolean;
 }
 
 /** What the journal records about a member. */

@@ -32,11 +32,13 @@ export interface Probe {
   /** Undefined until the first request ends. */
   readonly answer: Answer | undefined;
   readonly body?: Reply['body'];
-  /** When the answer last changed. */
+  /** When the answer last changed, or a process with a closed port stopped answering pings. */
   readonly sinceUnixMs: number;
   /** Whether this pod has ever accepted a request from this node. */
   readonly wasReached: boolean;
-  /** The gossip ping that was sent when `/ready` fell silent. A process that answers it has only closed its port. */
+  /** Whether this very process is known to have listened. One that has just restarted gossips before it does. */
+  readonly hasServed?: boolean;
+  /** The last gossip ping since `/ready` fell silent. A process that answers it has only closed its port. */
   readonly ping?: 'pending' | 'answered' | 'missed' | undefined;
 }
 
@@ -49,6 +51,11 @@ export function readyUrl(http: HttpEndpoint, host: string, ownPort?: number): st
 /** Whether a pod took the request, and a readiness probe of Kubernetes would fail too. */
 export function isUnready(answer: Answer): boolean {
   return answer === HANGS || Number(answer) >= 500;
+}
+
+/** A redirect or a 404 shows a wrong port or path. */
+export function isFromProduct(answer: Answer): boolean {
+  return answer === 200 || isUnready(answer);
 }
 
 /** Whether nothing came back from the pod's machine. */

@@ -96,18 +96,18 @@ describe('without a Service', () => {
   test.each([
     [{ answer: 503, body: DEAD_ENTRY }, 'unknown'],
     [{ answer: HANGS, body: 'Metastore not ready' }, 'unknown'],
-    [{ answer: 'ECONNREFUSED' }, 'fail'],
+    [{ answer: 'ECONNREFUSED' }, 'unknown'],
   ])('pods that keep saying %j give "%s"', async (change, state) => {
     await using cluster = await singles(3);
     setAll(cluster, change);
     await cluster.runFor(120_000);
     expect(await history(cluster)).toBe(`work ${state}`);
-    expect((await journal(cluster))[0]).toContain(change.body ?? 'none of the 3 pods');
+    expect((await journal(cluster))[0]).toContain(change.body ?? 'refuses this node');
   });
 });
 
 describe('a new firewall', () => {
-  test.each([NO_CONNECTION, 'ECONNRESET', 403])(
+  test.each([NO_CONNECTION, 'ECONNREFUSED', 'ECONNRESET', 403])(
     'that gives the probes %s is no outage, and --skip-ready opens the gate',
     async (answer) => {
       await using cluster = await singles(3, { flags: SERVICE });
@@ -128,6 +128,39 @@ describe('a new firewall', () => {
     cluster.crash('pyroscope-0');
     await cluster.runFor(60_000);
     expect(await history(cluster)).toBe('work unknown fail');
+  });
+
+  test.each([0, 1700, 3400])(
+    'that rejects shows a crash within 7 s, %i ms into a round',
+    async (ms) => {
+      await using cluster = await singles(1);
+      setAll(cluster, { answer: 'ECONNREFUSED' });
+      await cluster.runFor(20_000 + ms);
+      expect((await cluster.view()).product.writes.state).toBe('unknown');
+      cluster.crash('pyroscope-0');
+      await cluster.runFor(7000);
+      expect((await cluster.view()).product.writes.state).toBe('fail');
+    },
+  );
+
+  test('that rejects is no outage after a restart either', async () => {
+    await using cluster = await singles(1);
+    setAll(cluster, { answer: 'ECONNREFUSED' });
+    await cluster.runFor(80_000);
+    await cluster.stop('pyroscope-0', { unregisters: true });
+    await cluster.start([{ id: 'pyroscope-0', port: 1 }], RINGS);
+    setAll(cluster, { answer: 'ECONNREFUSED' });
+    await cluster.runFor(15_000);
+    expect((await cluster.view()).product.writes.state).toBe('unknown');
+  });
+
+  test('that rejects is no outage of the pods that do not gossip', async () => {
+    await using chart = await ChartV2.install();
+    const { cluster } = chart;
+    cluster.askPod = () => 'ECONNREFUSED';
+    setAll(cluster, { answer: 'ECONNREFUSED' });
+    await cluster.runFor(20_000);
+    expect((await cluster.view()).product.queries.state).toBe('unknown');
   });
 
   test('around the observer is no outage, however long it lasts', async () => {
@@ -160,6 +193,9 @@ test.each([
   { answer: NO_CONNECTION },
   { addr: 'fd00::2:4040' },
   { addr: ':4040' },
+  { addr: '[10.1.0.2:4040]:4040' },
+  { addr: '10.1.0.77:4040' },
+  { addr: '127.0.0.1:4040' },
   { addr: '10.1.0.2:0' },
 ])(
   'an ingester with %j makes requests unknown, unless the others have a quorum',
@@ -175,7 +211,20 @@ test.each([
         expected,
         expected,
       ]);
+      if (change.addr) expect((await cluster.cli('doctor cluster')).text).toContain(change.addr);
     }
+  },
+);
+
+test.each(['127.0.0.1:4040', '10.9.0.1:4040'])(
+  'a sole pod that is reachable at %s works',
+  async (addr) => {
+    await using cluster = await singles(1);
+    await cluster.stopSeed();
+    cluster.askPod = (ip) => (ip === '10.9.0.1' ? 200 : 'ECONNREFUSED');
+    setAll(cluster, { addr });
+    await cluster.runFor(20_000);
+    expect(await history(cluster)).toBe('work');
   },
 );
 

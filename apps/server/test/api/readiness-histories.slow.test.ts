@@ -1,79 +1,15 @@
 import { seededRandom } from '@ml/runtime';
 import { expect, test } from 'vitest';
 import { HANGS, NO_CONNECTION } from '../../src/watch/ready-probe.ts';
-import { v2Config } from '../support/chart-v2.ts';
-import {
-  DISTRIBUTORS,
-  many,
-  ProductCluster,
-  pyroscope,
-  SEGMENT_WRITERS,
-} from '../support/product-cluster.ts';
+import { deploy, LAYOUTS } from '../support/layouts.ts';
 
 const SEEDS = Array.from({ length: Number(process.env['ML_SEEDS'] ?? 4) }, (_, i) => i + 1);
-const FRONTENDS = 'collectors/overrides-exporter';
 const STEP_MS = 500;
-
-/** The rings of each kind of pod, and the Services of each path. Written down apart from the observer's tables. */
-const LAYOUTS = {
-  'Pyroscope v1': {
-    config: pyroscope(),
-    steady: { ingester: ['collectors/ring'] },
-    pods: { distributor: [DISTRIBUTORS], 'query-frontend': [FRONTENDS], querier: [] },
-    services: { writes: ['distributor'], queries: ['query-frontend', 'querier'] },
-  },
-  'single binaries': {
-    config: v2Config('all', {}, 2),
-    steady: {},
-    pods: { pyroscope: [SEGMENT_WRITERS, DISTRIBUTORS, FRONTENDS] },
-    services: { writes: ['pyroscope'], queries: ['pyroscope'] },
-  },
-  Mimir: {
-    config: 'blocks_storage: {}',
-    steady: { 'mimir-ingester': ['collectors/ring'] },
-    pods: {
-      'mimir-distributor': [DISTRIBUTORS],
-      'mimir-query-frontend': [],
-      'mimir-query-scheduler': [],
-    },
-    services: {
-      writes: ['mimir-distributor'],
-      queries: ['mimir-query-frontend', 'mimir-query-scheduler'],
-    },
-  },
-  'Loki, simple scalable': {
-    config: 'schema_config: {}',
-    steady: {},
-    pods: { 'loki-write': ['collectors/ring'], 'loki-read': [] },
-    services: { writes: ['loki-write'], queries: ['loki-read'] },
-  },
-};
 
 /** Whose packets a firewall drops: the observer's to the HTTP ports, all of the observer's, or everybody's to the HTTP and gRPC ports. */
 const FIREWALLS = [undefined, undefined, undefined, 'probes', 'observer', 'everybody'];
 /** After this time without a firewall, the observer has all its evidence again. */
 const SETTLED_MS = 20_000;
-
-/** Starts a layout. The seed decides whether it has Services, and whether the pods in Pyroscope's rings have their own ports. */
-async function deploy(layout: keyof typeof LAYOUTS, seed: number, flags: string[]) {
-  const { config, steady, pods } = LAYOUTS[layout];
-  const hasService = seed % 2 === 1;
-  const hasOwnPorts = seed % 4 >= 2 && /pyroscopedb|metastore/.test(config);
-  const cluster = await ProductCluster.open(config);
-  const roles = {};
-  for (const [role, keys] of Object.entries({ ...steady, ...pods })) {
-    const hasPort = hasOwnPorts && (keys.includes(DISTRIBUTORS) || role in steady);
-    const instances = many(role, role in steady ? 3 : 2);
-    await cluster.start(
-      instances.map(({ id }, at) => ({ id, port: hasPort ? 4040 + at : undefined })),
-      keys,
-    );
-    roles[role] = instances.map(({ id }) => id);
-  }
-  await cluster.observe({ flags: [`-product.behind-service=${hasService}`, ...flags] });
-  await cluster.runFor(8000);
-  return { cluster, roles, hasService };
-}
 
 /**
  * Pods turn unready, hang and recover at random, while firewalls come and go. Returns the longest time that each verdict was

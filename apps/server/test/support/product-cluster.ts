@@ -94,12 +94,14 @@ export class ProductCluster implements AsyncDisposable {
     flags = [],
     onlyAt,
     whileStarting,
+    keepsFormer = false,
   }: {
     flags?: readonly string[];
     onlyAt?: string;
+    keepsFormer?: boolean;
     whileStarting?: () => Promise<void>;
   } = {}): Promise<void> {
-    this.killObserver();
+    if (!keepsFormer) this.killObserver();
     const source =
       this.#configs.length === 0
         ? ['-ring.mode=observer', `-ring.observe=${this.key}`]

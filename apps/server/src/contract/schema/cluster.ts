@@ -225,6 +225,22 @@ const productSchema = z
       .optional()
       .describe('Components that gossip. Only in an answer about now.'),
     unprobed: z.string().optional().describe('Which pods this node cannot ask, and what to do.'),
+    unreachable: z
+      .enum(['stopped', 'silent'])
+      .optional()
+      .describe(
+        'No member of the product answers this observer. stopped: the last ones left, hang or refuse connections.',
+      ),
+    misaddressed: z
+      .array(z.object({ ring: z.string(), id: z.string(), addr: z.string(), trouble: z.string() }))
+      .optional()
+      .describe('Running instances whose ring address is malformed, or does not answer.'),
+    outsiders: z
+      .array(z.string())
+      .optional()
+      .describe(
+        'The gossip addresses of processes in -product.config that are no members of this cluster.',
+      ),
     unavailable: z
       .array(z.object({ ring: z.string(), id: z.string(), trouble: z.string() }))
       .describe('Instances that hold data and cannot be relied on. They keep the gate closed.'),

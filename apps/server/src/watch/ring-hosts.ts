@@ -1,0 +1,78 @@
+import { isLoopbackHost } from '@ml/gossip/join';
+import { withoutSuffix } from '../member/member-name.ts';
+import { isProducts } from '../member/shared-settings.ts';
+import type { HttpEndpoint } from '../products/product.ts';
+import { type PortOf, ringAddress } from './http-ports.ts';
+import type { Member } from './member-snapshots.ts';
+import { type Answer, type AskReady, isFromProduct, readyUrl } from './ready-probe.ts';
+import type { RingRules } from './ring-rules.ts';
+import type { RingWatch } from './ring-watch.ts';
+
+const MAX_ADDRESSES = 2000;
+const LOOPBACK = 'other machines cannot dial loopback';
+
+/** Whether clients connect to the addresses in a ring. The other rings only count processes, or share out work. */
+export function isDialled({ product, component, host, needs }: RingRules): boolean {
+  return (
+    product !== undefined &&
+    needs !== undefined &&
+    host === undefined &&
+    component !== 'distributor'
+  );
+}
+
+/** Asks `/ready` at the host that an instance has registered, if it gossips at another. */
+export class RingHosts {
+  readonly #http: HttpEndpoint;
+  readonly #askReady: AskReady;
+  /** By the address in the ring. */
+  #failures: ReadonlyMap<string, Answer | undefined> = new Map();
+  #isAsking: boolean = false;
+
+  constructor(http: HttpEndpoint, askReady: AskReady) {
+    this.#http = http;
+    this.#askReady = askReady;
+  }
+
+  /** Why the product does not answer at the host of a ring address. Undefined if it does, or was not asked. */
+  failureAt(addr: string): Answer | undefined {
+    return this.#failures.get(addr);
+  }
+
+  /** Never rejects. @param members the live ones. */
+  async probe(
+    rings: readonly RingWatch[],
+    members: readonly Member[],
+    ports: () => PortOf,
+  ): Promise<void> {
+    if (this.#isAsking) return;
+    const hosts = new Map<string, string>();
+    for (const { name, address } of members.filter(isProducts))
+      hosts.set(name, address.host).set(withoutSuffix(name), address.host);
+    const isOneMachine = new Set(hosts.values()).size === 1;
+    const asked = new Map<string, Promise<Answer | undefined> | Answer | undefined>();
+    let portOf: PortOf | undefined;
+    const dialled = rings.filter(({ rules }) => isDialled(rules));
+    for (const { id, addr } of dialled.flatMap(({ stored }) => stored.instances)) {
+      const [host, own] = [ringAddress(addr)?.host, hosts.get(id)];
+      if (!host || !own || host === own || asked.has(addr) || asked.size >= MAX_ADDRESSES) continue;
+      portOf ??= ports();
+      // Here, loopback is another machine than there. It is a good address if all processes share theirs.
+      if (isLoopbackHost(host) && !isLoopbackHost(own))
+        asked.set(addr, isOneMachine ? undefined : LOOPBACK);
+      else asked.set(addr, this.#ask(readyUrl(this.#http, host, portOf(id, host))));
+    }
+    this.#isAsking = true;
+    this.#failures = new Map(
+      await Promise.all([...asked].map(async ([addr, failure]) => [addr, await failure] as const)),
+    );
+    this.#isAsking = false;
+  }
+
+  /** One lost packet must not change a verdict, so a failure is confirmed. */
+  async #ask(url: string): Promise<Answer | undefined> {
+    if (isFromProduct((await this.#askReady(url)).answer)) return undefined;
+    const { answer } = await this.#askReady(url);
+    return isFromProduct(answer) ? undefined : answer;
+  }
+}
