@@ -31,6 +31,6 @@ test("ml-sim advise takes a cluster's members, rings and gossip settings from it
     /^cluster: 14 nodes of a Grafana product in 3 zones.* every 5s, 16 tokens$/m,
   );
   expect(text).toMatch(/^current: -memberlist.gossip-interval=1s .*retransmit-factor=1$/m);
-  expect(text).toContain('the current settings fail on heartbeat age');
-  expect(text).toMatch(/^change them: .*retransmit-factor=[2-9]/m);
+  expect(text).toMatch(/^change the settings: the current ones fail on heartbeat age/);
+  expect(text).toMatch(/^ {2}-memberlist.*retransmit-factor=[2-9]/m);
 });

@@ -30,7 +30,7 @@ export const adviseCommand: Command = {
     const { conditions, current } = given;
     const plan = planFor(conditions, current, given.seeds);
     const revision = commit(context.env);
-    context.stdout(headText(given, plan, revision));
+    if (context.showsProgress) context.stderr(`trying ${plan.settings.length} settings…\n`);
     const limits: Limits = {
       bytesS: given.maxBytesPerSecond,
       heartbeatPeriodMs: conditions.heartbeatPeriodMs,
@@ -41,7 +41,7 @@ export const adviseCommand: Command = {
       writeOutput('json', given.json, jsonText({ given, result, limits, revision }));
     }
     if (!result.complete) context.stdout(partialText(result, plan));
-    context.stdout(adviceText(result.rows, limits));
+    context.stdout(adviceText(result.rows, limits) + basisText(given, plan, revision));
     const advice = choose(result.rows, limits);
     return result.complete && advice !== undefined && advice.type !== 'none' ? 0 : 1;
   },
@@ -52,7 +52,8 @@ const VALIDATED_NODES = 100;
 const ML_SERVER_CAVEAT =
   'note: for ml-server only the heartbeat age matches the full simulator; p99 can be a third too low, and p50 more';
 
-function headText(
+/** What the advice rests on. */
+function basisText(
   { conditions, maxBytesPerSecond, current, notes }: AdviseArguments,
   plan: Plan,
   revision: string,
@@ -66,6 +67,7 @@ function headText(
       ? `, then ${plan.finalSeeds} seeds for the current and the advised ones`
       : '';
   const lines = [
+    '',
     `commit ${revision}`,
     `cluster: ${nodes} nodes of ${grafana ? 'a Grafana product' : 'ml-server'}${between}, round trip ${ms(rttMs)}, loss ${Number((loss * 100).toFixed(4))} %, a heartbeat every ${seconds(heartbeatPeriodMs)}, ${tokens} tokens`,
     `current: ${flagsOf(current).join(' ')}`,
@@ -75,7 +77,6 @@ function headText(
     `accuracy: ${DSKIT_ERROR}`,
     ...(grafana ? [] : [ML_SERVER_CAVEAT]),
     ...notes.map((note) => `note: ${note}`),
-    '',
   ];
   return `${lines.join('\n')}\n`;
 }

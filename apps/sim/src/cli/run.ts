@@ -71,7 +71,6 @@ export const runCommand: Command = {
     } = inspectScenario(file.source, file.yaml, given.overrides);
     const scenario = { ...read, name: file.name };
     for (const line of [...unsatisfiable, ...warnings]) context.stderr(`warning: ${line}\n`);
-    context.stdout(headText(scenario, given, commit(context.env)));
     const started = wallMs();
     using output = new LiveOutput(context, given.progress);
     const ran = await runScenario(scenario, {
@@ -80,13 +79,14 @@ export const runCommand: Command = {
     });
     output.clear();
     const result = given.isStrict && ran.undecided?.length ? failedAsUndecided(ran) : ran;
+    const command = commandOf(given, result.seed);
     if (given.json !== undefined) writeOutput('json', given.json, runJson(result));
-    if (given.html !== undefined)
-      writeOutput('html', given.html, runHtml(result, commandOf(given, result.seed)));
+    if (given.html !== undefined) writeOutput('html', given.html, runHtml(result, command));
     const tookS = (wallMs() - started) / 1000;
     const ratio = result.findings.endMs / 1000 / Math.max(tookS, 0.001);
     context.stderr(`took ${tookS.toFixed(1)}s, ${ratio.toFixed(0)} times real time\n`);
-    context.stdout(summaryText(result, flags.has('verbose')));
+    const lines = originLines(scenario, given, commit(context.env));
+    context.stdout(summaryText(result, flags.has('verbose'), { command, lines }));
     if (result.interrupted) return INTERRUPTED;
     return result.passed ? 0 : 1;
   },
@@ -160,11 +160,11 @@ function commandOf(
 }
 
 /** Everything that is needed to repeat the run, and its timeline. */
-function headText(scenario: Scenario, given: RunArguments, revision: string): string {
+function originLines(scenario: Scenario, given: RunArguments, revision: string): readonly string[] {
   const { text, name } = scenario;
   const { set = [] } = given.overrides;
   const count = text.nodes.reduce((sum, group) => sum + group.count, 0);
-  const lines = [
+  return [
     `SEED ${text.seed}`,
     `commit ${revision}`,
     `scenario ${name}: ${text.description}`,
@@ -172,7 +172,6 @@ function headText(scenario: Scenario, given: RunArguments, revision: string): st
     ...timelineLines(scenario).map((line) => `timeline ${line}`),
     ...softwareLines(softwareOf(text)),
   ];
-  return `${lines.join('\n')}\n`;
 }
 
 function failedAsUndecided(result: RunResult): RunResult {

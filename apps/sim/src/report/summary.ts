@@ -1,14 +1,22 @@
 import { type Durations, durationsOf } from '../checks/figures.ts';
 import { type Periods, periodLines } from '../checks/periods.ts';
 import { seconds } from '../format.ts';
+import { retryLine } from '../scenario/remedies.ts';
 import type { RunResult } from '../scenario/result.ts';
 import { gapLines, isProduct } from '../scenario/software.ts';
 import { runWarnings } from './program-warnings.ts';
 
 const MAX_PERIOD_LINES = 50;
 
+/** How a run was started. */
+interface Origin {
+  readonly command: string;
+  /** Its seed, options and timeline. */
+  readonly lines: readonly string[];
+}
+
 /** The result of a run, for a terminal: the answer first. The last line is `trace sha256` and 64 hexadecimal digits. */
-export function summaryText(result: RunResult, isVerbose = false): string {
+export function summaryText(result: RunResult, isVerbose = false, origin?: Origin): string {
   const { findings, nodes, samples, software } = result;
   const last = samples.at(-1);
   const events =
@@ -16,9 +24,10 @@ export function summaryText(result: RunResult, isVerbose = false): string {
       ? `${result.executedEvents} events`
       : `${result.program.logs.length + result.program.droppedLogs} lines of output`;
   const lines = [
-    ...answerLines(result),
+    ...answerLines(result, origin?.command),
     // Warnings quote the program, whose escape sequences are not for this terminal.
     ...runWarnings(result).map((text) => `WARN   ${text.replace(/\p{Cc}/gu, ' ')}`),
+    ...(origin === undefined ? [] : ['', ...origin.lines]),
     `virtual time ${seconds(findings.endMs)}, ${events}, ${nodes.length} nodes (${last?.live ?? 0} live at the end)`,
     ...(result.program === undefined ? [totalsLine(findings.totals)] : []),
     ...distributionLine('propagation to one node', durationsOf(findings, 'propagation')),
@@ -31,7 +40,7 @@ export function summaryText(result: RunResult, isVerbose = false): string {
   return `${lines.join('\n')}\n`;
 }
 
-function answerLines(result: RunResult): readonly string[] {
+function answerLines(result: RunResult, command: string | undefined): readonly string[] {
   const { verdicts, findings, outages = {}, remedies = [], software } = result;
   const below = (periods: Partial<Periods>): readonly string[] =>
     periodLines(periods, MAX_PERIOD_LINES).map((line) => `         ${line}`);
@@ -53,6 +62,7 @@ function answerLines(result: RunResult): readonly string[] {
       ? 'nothing was checked: the scenario has no assertions'
       : `${conclusion(result)}: ${verdicts.filter(({ held }) => held).length} of ${verdicts.length} assertions held${result.undecided?.length ? ', but see what the run cannot tell' : ''}`,
     ...remedies.flatMap(({ cause, fix }) => [`cause  ${cause}`, `remedy ${fix}`]),
+    ...(command && remedies.length > 0 ? [`try    ${retryLine(remedies, command)}`] : []),
     ...verdicts.flatMap((verdict) => [
       `${verdict.held ? 'ok    ' : 'FAILED'} ${verdict.text}  (${verdict.found})`,
       ...below(verdict),

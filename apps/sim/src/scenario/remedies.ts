@@ -1,3 +1,4 @@
+import { PRODUCT_NAMES } from '@ml/server/internal';
 import type { RequestPath } from '../checks/findings.ts';
 import type { Culprit } from '../checks/requests.ts';
 import type { Verdict } from '../checks/watch.ts';
@@ -19,10 +20,8 @@ const SPLITS = /^(partition|block|break_link|link|pause|dns|break_dns)/;
 /** The assertions that a split cluster fails. */
 const ABOUT_VIEWS = /succeed|views|members|isolated|healthy|ring/;
 
-const REJOIN: Remedy = {
-  cause: 'The cluster stays split, because members that have forgotten each other never rejoin.',
-  fix: 'Set a rejoin interval: --set memberlist.rejoin_interval=1m',
-};
+/** Begins the part of a fix that no flag can make. */
+const IN_SCENARIO = 'In the scenario';
 
 interface Failures {
   readonly culprit: Culprit;
@@ -74,11 +73,16 @@ export class Remedies {
     ]);
     const dead = nodes.filter(({ name, state }) => entries.has(name) && /down|failed/.test(state));
     const all = [
-      ...(isSplit ? [REJOIN] : []),
+      ...(isSplit ? [rejoining(this.#product)] : []),
       ...(dead.length > 0 ? [forgetting(dead)] : []),
       ...culprits.flatMap((culprit) => this.#redundancy(culprit)),
     ];
     return [...new Map(all.map((one) => [one.cause, one])).values()];
+  }
+
+  get #product(): string {
+    const named = [this.#text, ...this.#text.nodes].map(({ product }) => product);
+    return PRODUCT_NAMES.find((name) => named.includes(name)) ?? '<product>';
   }
 
   #staysSplit(): boolean {
@@ -99,11 +103,33 @@ export class Remedies {
     );
     const [first] = pods;
     if (first === undefined) return [];
-    if (pods.length > 1) return ring ? replication(ring, path, pods.length) : [];
+    if (pods.length > 1) return ring ? replication(this.#product, ring, path, pods.length) : [];
     // More replicas of a sole pod help only if its rings replicate too.
     const rings = ring ? [ring] : (first.spec.product?.memberships ?? []).map((one) => one.ring);
-    return [moreReplicas(first), ...rings.flatMap((one) => replication(one, path, REPLICAS))];
+    return [
+      moreReplicas(this.#product, first),
+      ...rings.flatMap((one) => replication(this.#product, one, path, REPLICAS)),
+    ];
   }
+}
+
+/** The command that tries all remedies together, given the one that ran. */
+export function retryLine(remedies: readonly Remedy[], command: string): string {
+  const fixes = remedies.map(({ fix }) => fix).join('\n');
+  const words = [command, ...new Set(fixes.match(/--set \S+/g))];
+  return `${fixes.includes(IN_SCENARIO) ? 'edit the scenario as above, and run: ' : ''}${words.join(' ')}`;
+}
+
+/** Helm has a `--set` too, but each chart keeps the product's configuration below a value of its own. */
+function settingWords(product: string, setting: string): string {
+  return `In Helm's values: ${product}.structuredConfig.${setting}. For ml-sim run: --set ${setting}`;
+}
+
+function rejoining(product: string): Remedy {
+  return {
+    cause: 'The cluster stays split, because members that have forgotten each other never rejoin.',
+    fix: `Set a rejoin interval. ${settingWords(product, 'memberlist.rejoin_interval=1m')}`,
+  };
 }
 
 /** Whether a culprit failed requests in a sample that failed an assertion on them, before `untilMs`. */
@@ -125,24 +151,32 @@ function forgetting(dead: readonly NodeResult[]): Remedy {
   const at = durationText((Math.floor(goneMs / 1000) + 1) * 1000);
   return {
     cause: `The ring keeps a dead entry for ${names.join(', ')}, which fails requests or keeps starting pods unready.`,
-    fix: `Run ml-server ring forget ${names.join(' ')}. In the timeline: { at: ${at}, forget: { instances: [${names.join(', ')}] } }`,
+    fix: `In the real cluster, run ml-server ring forget ${names.join(' ')}. ${IN_SCENARIO}'s timeline: { at: ${at}, forget: { instances: [${names.join(', ')}] } }`,
   };
 }
 
-function moreReplicas({ name, spec: { component, product, zone } }: SimNode): Remedy {
+function moreReplicas(
+  chart: string,
+  { name, spec: { component, product, zone } }: SimNode,
+): Remedy {
   const zones = [...new Set([zone || 'zone-a', 'zone-a', 'zone-b', 'zone-c'])].slice(0, REPLICAS);
   // A group of several numbers its nodes, and the timeline may name this one.
   const group = `{ name: ${name.replace(/-0$/, '')}, count: ${REPLICAS}, zones: [${zones.join(', ')}] }`;
   const raft = product?.components.includes('metastore')
-    ? `, and --set metastore.raft.bootstrap_expect_peers=${REPLICAS}`
+    ? `. Raft must expect them all. ${settingWords(chart, `metastore.raft.bootstrap_expect_peers=${REPLICAS}`)}`
     : '';
+  const value =
+    chart === 'pyroscope'
+      ? `${component === SINGLE_BINARY ? 'pyroscope.' : 'its '}replicaCount`
+      : 'its replicas';
   return {
     cause: `The ${component === SINGLE_BINARY ? 'single binary' : component} has one replica, ${name}, so requests fail whenever that is down.`,
-    fix: `Run more, in different zones: give its group ${group}${raft}`,
+    fix: `Run more, in different zones. In Helm's values, set ${value} to ${REPLICAS}. ${IN_SCENARIO}, give its group ${group}${raft}`,
   };
 }
 
 function replication(
+  product: string,
   { name, rules, factorSetting }: KnownRing,
   path: RequestPath,
   pods: number,
@@ -153,7 +187,7 @@ function replication(
   return [
     {
       cause: `The ${name} ring has replication factor 1, so requests need every one of its instances.`,
-      fix: `Raise the factor${more}: --set ${factorSetting}=${REPLICAS}`,
+      fix: `Raise the factor${more}. ${settingWords(product, `${factorSetting}=${REPLICAS}`)}`,
     },
   ];
 }

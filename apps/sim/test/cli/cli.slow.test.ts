@@ -26,7 +26,10 @@ describe('ml-sim', () => {
       'ring.num_tokens=4',
     ]);
     expect(code).toBe(0);
-    expect(out).toMatch(/^SEED 4\ncommit abc\nscenario crash: .*\noptions .* ring\.num_tokens=4\n/);
+    expect(out).toMatch(/^passed: /);
+    expect(out).toMatch(
+      /\nSEED 4\ncommit abc\nscenario crash: .*\noptions .* ring\.num_tokens=4\n/,
+    );
     expect(out).toMatch(/\ntrace sha256 [0-9a-f]{64}\n$/);
     expect(err).toMatch(/x real time, 5\/5 nodes up/);
   });

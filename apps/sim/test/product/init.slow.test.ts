@@ -115,5 +115,11 @@ ingester: { lifecycler: { tokens_file_path: /SECRET, final_sleep: 0s } }`);
       ingester: { lifecycler: { ring: { replication_factor: 3 } } },
       store_gateway: { sharding_ring: { replication_factor: 3 } },
     });
+    for (const isBehindService of [true, false]) {
+      await cluster.observe({ flags: [`-product.behind-service=${isBehindService}`] });
+      await cluster.runFor(3000);
+      const text = scenarioText(await observedDeployment(get, {}));
+      expect(/^behind_service: true$/m.test(text)).toBe(isBehindService);
+    }
   });
 });

@@ -18,9 +18,9 @@ function follow(scenario, text) {
   const nodes = scenario.nodes.map((group) => ({ ...group, ...changes[sole.indexOf(group.name)] }));
   const timeline = [
     ...scenario.timeline,
-    ...all(/In the timeline: (.*)/g).map((one) => parse(one)),
+    ...all(/In the scenario's timeline: (.*)/g).map((one) => parse(one)),
   ];
-  return run({ ...scenario, nodes, timeline }, all(/--set (\S+)/g));
+  return run({ ...scenario, nodes, timeline }, all(/(?<=^try .*)--set (\S+)/gm));
 }
 
 const group = (component, count) => ({ name: component, component, count, zones: ['a', 'b', 'c'] });
@@ -91,7 +91,9 @@ test.each([
     causes.map((one) => expect.stringMatching(one)),
   );
   expect(runHtml(result)).toContain(result.remedies[0].cause);
-  const text = summaryText(result);
+  const text = summaryText(result, false, { command: 'ml-sim run s', lines: [] });
+  for (const [, setting] of text.matchAll(/--set (\S+)/g))
+    expect(text).toContain(`Helm's values: pyroscope.structuredConfig.${setting}`);
   expect(text).toMatch(/^failed: .*\ncause {2}.*\nremedy /);
   const cured = await follow(scenario, text);
   expect([cured.verdicts.filter(({ held }) => !held), cured.remedies]).toEqual([[], undefined]);

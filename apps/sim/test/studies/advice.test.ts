@@ -46,14 +46,12 @@ describe('the advice', () => {
   test('keeps settings that meet the criterion, and mentions a much faster one within the budget', () => {
     const rows = [row(DEFAULT_SETTINGS), row(FAST, { p99Ms: 250, bytesS: 9000 })];
     const text = adviceText(rows, LIMITS);
-    expect(text).toContain('keep the current settings: they meet the criterion and the budget');
-    expect(text).toContain(
-      'sooner: -memberlist.gossip-interval=100ms gives p99 250ms instead of 500ms',
-    );
+    expect(text).toMatch(/^keep the current settings: they meet the criterion and the budget/);
+    expect(text).toMatch(/100ms .* much faster/);
     expect(text).toContain(
       'expected: oldest heartbeat 15.7s (limit 30s), p99 500ms, 8.0 kB/s per node',
     );
-    expect(text).toContain(flagsOf(DEFAULT_SETTINGS).join(' '));
+    expect(text).not.toContain('-memberlist.');
     expect(choose(rows, { ...LIMITS, bytesS: 8500 })).toMatchObject({ faster: undefined });
   });
 
@@ -76,8 +74,8 @@ describe('the advice', () => {
       type: 'change',
       to: { settings: DEFAULT_SETTINGS },
     });
-    expect(adviceText(rows, limits)).toContain(
-      'the current settings fail on heartbeat age: 31s is not below 30s',
+    expect(adviceText(rows, limits)).toMatch(
+      /^change the settings: .* 31s is not below 30s.*retransmit-factor=4.*structuredConfig/s,
     );
   });
 

@@ -17,28 +17,34 @@ import type { Measured } from './measure.ts';
 export const DSKIT_ERROR: string =
   'against real dskit at 50 members, the model was off by −6 % in p50, −5 % in p99 and +1 % in the oldest heartbeat. That was one run: a missed heartbeat doubles the age, and dskit misses one only in some runs';
 
-/** The recommendation as text: a table of the settings, what to do, and flags and YAML to paste. */
+/** The recommendation as text: the verdict, what to paste if anything is to change, and a table of the settings. */
 export function adviceText(rows: readonly Measured[], limits: Limits): string {
   const advice = choose(rows, limits);
   if (advice === undefined) return 'no recommendation: the current settings were not measured\n';
   const recommended = recommendedOf(advice);
   const lines = [
+    ...adviceLines(advice, limits),
+    `expected: oldest heartbeat ${seconds(recommended.oldestMs)} (limit ${seconds(oldestAllowedMs(limits))}), p99 ${seconds(recommended.p99Ms)}, ${kilobytes(recommended.bytesS)} per node`,
+    ...(recommended.seeds < 3 ? ['this rests on fewer than three seeds, and may be noise'] : []),
+    ...(recommended === advice.current ? [] : pasteLines(recommended)),
+    '',
     tableOf(rows, limits, advice),
     `shown: the settings that no other of the ${rows.length} beats in p99, oldest heartbeat, bytes and CPU`,
     'the oldest heartbeat is the oldest that any member sees in an hour; if some are missed, in a cluster of up to this size',
     'bytes are those that a node sends, with TCP and IP headers; CPU is a share of one core',
-    '',
-    ...adviceLines(advice, limits),
-    `expected: oldest heartbeat ${seconds(recommended.oldestMs)} (limit ${seconds(oldestAllowedMs(limits))}), p99 ${seconds(recommended.p99Ms)}, ${kilobytes(recommended.bytesS)} per node`,
-    ...(recommended.seeds < 3 ? ['this rests on fewer than three seeds, and may be noise'] : []),
-    '',
-    'flags:',
-    `  ${flagsOf(recommended.settings).join(' ')}`,
-    '',
-    'YAML:',
-    yamlOf(recommended.settings).trimEnd(),
   ];
   return `${lines.join('\n')}\n`;
+}
+
+function pasteLines({ settings }: Measured): readonly string[] {
+  return [
+    '',
+    'give every member these flags:',
+    `  ${flagsOf(settings).join(' ')}`,
+    '',
+    "or this YAML, which in Helm's values goes below <product>.structuredConfig:",
+    yamlOf(settings).trimEnd(),
+  ];
 }
 
 function tableOf(rows: readonly Measured[], limits: Limits, advice: Advice): string {
@@ -67,6 +73,7 @@ function tableOf(rows: readonly Measured[], limits: Limits, advice: Advice): str
       String(row.seeds),
       [
         ...(row === advice.current ? ['current'] : []),
+        ...(advice.type === 'keep' && row === advice.faster ? ['much faster'] : []),
         ...(areDefault(row.settings) ? ['defaults'] : []),
         ...(row.overflows ? ['queues overflow'] : []),
         ...failures(row, limits).map((text) => `not: ${text.split(':', 1)[0]}`),
@@ -77,24 +84,14 @@ function tableOf(rows: readonly Measured[], limits: Limits, advice: Advice): str
 
 function adviceLines(advice: Advice, limits: Limits): readonly string[] {
   const { current } = advice;
-  const broken = failures(current, limits).map((text) => `the current settings fail on ${text}`);
-  const change = (row: Measured): string => {
-    const flags = flagsOf(row.settings).filter((flag) => !flagsOf(current.settings).includes(flag));
-    return `${flags.join(' ')} gives p99 ${seconds(row.p99Ms)} instead of ${seconds(current.p99Ms)}, for ${kilobytes(row.bytesS)} instead of ${kilobytes(current.bytesS)} per node`;
-  };
   switch (advice.type) {
     case 'keep':
       return [
         `keep the current settings: they meet the criterion${limits.bytesS === undefined ? '' : ' and the budget'}`,
-        ...(advice.faster === undefined
-          ? []
-          : [`if you need changes sooner: ${change(advice.faster)}`]),
       ];
     case 'change':
       return [
-        ...broken,
-        `change them: ${change(advice.to)}`,
-        `the oldest heartbeat is then ${seconds(advice.to.oldestMs)} instead of ${seconds(current.oldestMs)}`,
+        `change the settings: the current ones fail on ${failures(current, limits).join(', and on ')}`,
       ];
     default:
       return [
