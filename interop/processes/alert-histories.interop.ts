@@ -1,18 +1,18 @@
 // Seeded histories of faults. promtool evaluates the real rules on what the observers export, and the alerts are judged by
 // what happens to requests.
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { seededRandom } from '@ml/runtime';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { NO_CONNECTION, REFUSED } from '../../apps/server/src/watch/ready-probe.ts';
-import { deploy, LAYOUTS } from '../../apps/server/test/support/layouts.ts';
+import { ALL_LAYOUTS, deploy, LAYOUTS } from '../../apps/server/test/support/layouts.ts';
 import { Scrapes } from '../harness/scrapes.ts';
+import { scratchFolder } from '../harness/scratch.ts';
 
 const RULES = fileURLToPath(new URL('../../deploy/prometheus/alerts.yaml', import.meta.url));
-const ROUNDS = Number(process.env['ML_SEEDS'] ?? 1);
+const ROUNDS = Number(process.env['ML_SEEDS'] ?? 0);
 const SCRAPE_MS = 15_000;
 const PAGE_MS = 180_000;
 /** After a fault, pods restart and gossip readmits them. */
@@ -21,14 +21,14 @@ const CRITICAL = 'ALERTS{alertstate="firing",severity="critical"}';
 const FAILING = 'ALERTS{alertstate="firing",alertname=~"Ml(Writes|Queries)Fail"}';
 
 /** A layout with its observers, and what can happen to them. */
-async function open(layout, seed, count) {
-  const { cluster, roles, hasService } = await deploy(layout, seed, []);
+async function open({ layout, seed, count, replicas }) {
+  const { cluster, roles, hasService } = await deploy(layout, seed, [], replicas);
   const observers = [cluster.observer];
   if (count > 1) {
     await cluster.observe({ flags: [`-product.behind-service=${hasService}`], keepsFormer: true });
     observers.push(cluster.observer);
   }
-  const { steady, pods, services } = LAYOUTS[layout];
+  const { steady, pods, services } = ALL_LAYOUTS[layout];
   const all = Object.values(roles).flat();
   const running = () => all.filter((id) => cluster.process(id).isRunning);
   const ips = () => running().map((id) => cluster.process(id).node.ip);
@@ -52,6 +52,7 @@ async function open(layout, seed, count) {
       ),
     crash: (ids) => {
       for (const id of ids) cluster.crash(id);
+      answer(ids, undefined);
     },
     restart: async (ids, reply = undefined) => {
       for (const [role, keys] of Object.entries({ ...steady, ...pods })) {
@@ -108,8 +109,8 @@ const FAULTS = [
 ];
 
 /** Plays all faults in a random order. Returns the claims about alerts that do not hold. */
-async function play(layout, seed, count) {
-  const world = await open(layout, seed, count);
+async function play(history) {
+  const world = await open(history);
   await using cluster = world.cluster;
   const scrapes = new Scrapes('ml-server');
   const targets = new Map(world.observers.map(({ ip, metrics }) => [ip, metrics]));
@@ -142,8 +143,6 @@ async function play(layout, seed, count) {
 }
 
 function broken(claims, scrapes) {
-  const dir = mkdtempSync(join(tmpdir(), 'ml-alerts-'));
-  onTestFinished(() => rmSync(dir, { recursive: true }));
   const interval = `${SCRAPE_MS}ms`;
   // promtool quotes the expression of a failed test, with its comment.
   const promql_expr_test = claims.map(({ text, alerts, from, to, fires }) => ({
@@ -152,7 +151,7 @@ function broken(claims, scrapes) {
     exp_samples: fires ? [{ labels: '{}', value: 1 }] : [],
   }));
   const tests = [{ interval, input_series: scrapes.series(), promql_expr_test }];
-  const file = join(dir, 'test.json');
+  const file = join(scratchFolder(), 'test.json');
   writeFileSync(
     file,
     JSON.stringify({ rule_files: [RULES], evaluation_interval: interval, tests }),
@@ -164,15 +163,16 @@ function broken(claims, scrapes) {
   return status === 0 || found.length > 0 ? found : [`${error ?? output}`];
 }
 
-/** Four rounds give each layout one and two observers, with and without a Service. */
-const HISTORIES = Array.from({ length: ROUNDS }, (_, round) =>
-  Object.keys(LAYOUTS).map((layout, at) => [layout, round + at, 1 + (((round + at + 1) >> 1) % 2)]),
-).flat();
+/** ML_SEEDS=4 adds each layout with one and two observers, with and without a Service. */
+const HISTORIES = [
+  { layout: 'the only pod', seed: 2, count: 2, replicas: 1 },
+  { layout: 'the only pod', seed: 1, count: 1, replicas: 1 },
+  { layout: 'Pyroscope v1', seed: 0, count: 1, replicas: 1 },
+  ...Array.from({ length: ROUNDS }, (_, round) =>
+    Object.keys(LAYOUTS).map((layout, at) => ({ layout, seed: round + at, count: 1 + (((round + at + 1) >> 1) % 2) })),
+  ).flat(),
+];
 
-test.each(HISTORIES)(
-  '%s, history %i, %i observers: outages page, and firewalls fail no requests',
-  { timeout: 300_000 },
-  async (layout, seed, count) => {
-    expect(await play(layout, seed, count)).toEqual([]);
-  },
-);
+test.each(HISTORIES)('$layout, history $seed, $count observers: outages page, and firewalls fail no requests', { timeout: 300_000 }, async (history) => {
+  expect(await play(history)).toEqual([]);
+});

@@ -1,4 +1,4 @@
-import type { Issue } from './schema/cluster.ts';
+import type { Action, Issue } from './schema/cluster.ts';
 
 /** What happened, without the time. The names of the instances come first where there is only one. */
 export function issueTitle({ kind, ids, zone }: Issue): {
@@ -67,8 +67,9 @@ export function issueCause({ kind, ids, detail }: Issue): string {
   }
 }
 
-/** What to do about it. */
-export function issueAdvice({ kind, ids }: Issue): string {
+/** What to do about it. An `action` on the same instances knows the whole cluster, and wins. */
+export function issueAdvice({ kind, ids }: Issue, action?: Action): string {
+  if (action?.ids.some((id) => ids.includes(id))) return action.text;
   const isOne = ids.length === 1;
   switch (kind) {
     case 'gone':

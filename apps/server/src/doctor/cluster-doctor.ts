@@ -149,7 +149,7 @@ function issueProblem(
         .filter((other) => other !== title);
       const also = others.length > 0 ? `. Also: ${listOf(others, '; ')}` : '';
       const cause = `${cluster.self} reports: ${title}. ${issueCause(worst).replace(/\.$/, '')}${also}`;
-      return { type: kind, cause, fix: issueAdvice(worst) };
+      return { type: kind, cause, fix: issueAdvice(worst, cluster.action) };
     }
   }
   return undefined;

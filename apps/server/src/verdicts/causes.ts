@@ -7,6 +7,9 @@ import { named, unreadable } from './ring-words.ts';
 import { assumptionsOf } from './settings-view.ts';
 import { type ClusterSnapshot, isHealthy } from './snapshot.ts';
 
+/** As `IsReady` of dskit's ring words it. */
+const BLAMED = /instance (\S+) (?:past heartbeat timeout|in state)/;
+
 /** The last advice to forget for each ring. Working it out builds another ring, which takes long in a large one. */
 const forgetAdvice = new WeakMap<
   RingWatch,
@@ -18,11 +21,12 @@ export function causesOf(snapshot: ClusterSnapshot, availability: Availability):
   const seeds =
     snapshot.watch.lacksSeeds && snapshot.ring.stored.size === 0 ? [noSeeds(snapshot)] : [];
   if (availability.outage) return [outage(snapshot)];
-  if (!fails(availability)) return seeds;
+  const blocking = blockingEntries(snapshot);
+  if (!fails(availability)) return [...seeds, ...blocking];
   return [
     ...tooSmall(snapshot),
     ...partitionCauses(snapshot),
-    ...forgetting(snapshot, availability),
+    ...(blocking.length > 0 ? blocking : forgetting(snapshot, availability)),
   ];
 }
 
@@ -97,6 +101,30 @@ function partitionCauses({ judged, isDown }: ClusterSnapshot): readonly Cause[] 
         : `Start an instance that owns ${them}: an instance owns the partition whose number ends its name.`,
   });
   return causes;
+}
+
+/** A starting ingester waits for every entry of its ring to be healthy, and its `/ready` names one that is not. */
+function blockingEntries(snapshot: ClusterSnapshot): readonly Cause[] {
+  const { ring, observed, members } = snapshot;
+  const { inspection, unixMs } = observed;
+  const dead = inspection.instances.filter(
+    ({ id }, at) =>
+      !inspection.isFresh(at, unixMs) && forgetBlockedReason(snapshot, id) === undefined,
+  );
+  const blamed = new Set(
+    inspection.instances.map(({ id }) => BLAMED.exec(members.get(id)?.probe?.body ?? '')?.[1]),
+  );
+  if (!dead.some(({ id, addr }) => blamed.has(id) || blamed.has(addr))) return [];
+  const ids = dead.map(({ id }) => id);
+  const cause = `The dead ring ${ids.length === 1 ? 'entry' : 'entries'} of ${named(ids)} ${ids.length === 1 ? 'keeps' : 'keep'} running pods unready.`;
+  return [
+    {
+      kind: 'forget',
+      ids,
+      cause,
+      fix: `Run ml-server ring forget --ring=${ring.name} with ${named(ids)}.`,
+    },
+  ];
 }
 
 /** Whether taking the dead instances out of the ring would restore writes or queries. */

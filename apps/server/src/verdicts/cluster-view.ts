@@ -1,6 +1,7 @@
 import { PartitionRingDesc, partitionRingCodec, partitionRingStatus } from '@ml/ring/partition';
 import type { ClusterView, ProductView, RingSummary } from '../contract/schema/cluster.ts';
 import type { ClusterWatch } from '../watch/cluster-watch.ts';
+import { actionOf } from './action.ts';
 import { availabilityOf, certainlyFails, fails, isBlind } from './availability.ts';
 import { causesOf } from './causes.ts';
 import { issuesOf } from './issues.ts';
@@ -19,6 +20,7 @@ export function clusterView(snapshot: ClusterSnapshot): ClusterView {
   const rings = allRings(snapshot);
   const { rules } = ring;
   const product = productView(watch, rings);
+  const issues = issuesOf(snapshot);
   return {
     self: watch.cluster.kv.name,
     instance: watch.ownId,
@@ -52,7 +54,8 @@ export function clusterView(snapshot: ClusterSnapshot): ClusterView {
     ...requestsOf(snapshot),
     assumed: assumptionText(assumptionsOf(snapshot)),
     safeToRestart: safeToRestart(snapshot, rings, product),
-    issues: issuesOf(snapshot),
+    issues,
+    action: actionOf({ snapshot, rings, product, issues }),
   };
 }
 

@@ -93,12 +93,12 @@ function findingOn(
 
 /** How an observer has lost all members of its product. Undefined while one answers. Other observers do not count. */
 export function lossOf([main]: readonly ClusterSnapshot[]): ProductView['unreachable'] {
-  if (main?.observed.isNow !== true || !main.watch.observesProduct) return undefined;
+  if (main?.observed.isNow !== true || main.watch.contact === undefined) return undefined;
   const isAnswered = main.everyone.some(
     ({ member, state, probe, isRejected }) =>
       isProducts(member) && (isRejected || (state === 'alive' && probe?.ping !== 'missed')),
   );
-  if (isAnswered) return undefined;
+  if (isAnswered && !main.watch.contact.isLost) return undefined;
   const answers = main.watch.memberProbes?.lastAnswers ?? [];
   return answers.some((answer) => answer === REFUSED || answer === HANGS) ? 'stopped' : 'silent';
 }

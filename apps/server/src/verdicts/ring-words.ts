@@ -1,5 +1,7 @@
 import { groupBy } from '../contract/group-by.ts';
 import type {
+  Action,
+  Cause,
   ClusterView,
   PartitionView,
   PartView,
@@ -35,9 +37,9 @@ export function sourceWords({ source, origin }: Setting, product = 'product'): s
 const MAX_NAMED = 6;
 
 /** `a, b and 3 more`. */
-export function named(names: readonly string[]): string {
+export function named(names: readonly string[], separator: string = ', '): string {
   const more = names.length - MAX_NAMED;
-  return `${names.slice(0, MAX_NAMED).join(', ')}${more > 0 ? ` and ${more} more` : ''}`;
+  return `${names.slice(0, MAX_NAMED).join(separator)}${more > 0 ? ` and ${more} more` : ''}`;
 }
 
 /** A phrase with a capital letter and a full stop. */
@@ -81,10 +83,10 @@ export function productFails(product: ProductView | undefined): boolean {
   return product?.writes.state === 'fail' || product?.queries.state === 'fail';
 }
 
-/** Each reason with its parts: `the ring is empty (distributor)`. */
+/** Each reason with its parts: `the ring is empty (distributor)`. Of conflicts of one kind, the first stands for all. */
 export function reasonsOf(parts: readonly PartView[]): string {
-  return [...groupBy(parts, ({ reason = '' }) => reason)]
-    .map(([reason, all]) => `${reason} (${[...new Set(all.map(subjectOf))].join(', ')})`)
+  return [...groupBy(parts, ({ reason = '', check, said }) => (check ? check + said : reason)).values()]
+    .map((all) => `${all[0]?.reason ?? ''} (${[...new Set(all.map(subjectOf))].join(', ')})`)
     .join('; ');
 }
 
@@ -129,20 +131,25 @@ export function spanWords(ms: number): string {
 }
 
 /** Why writes or queries fail. */
-export function failureReasons({ writes, queries }: ProductView): string {
-  return reasonsOf([...writes.parts, ...queries.parts].filter(({ state }) => state === 'fail'));
+export function failureReasons(product: ProductView): string {
+  const { writes, queries } = product;
+  return (
+    lossWords(product) ??
+    reasonsOf([...writes.parts, ...queries.parts].filter(({ state }) => state === 'fail'))
+  );
 }
 
 /** Names the components that have lost all their members. Undefined if there are none. */
 export function lostWords(product: ProductView | undefined): string | undefined {
   const lost = product?.lost ?? [];
-  return lost.length === 0 ? undefined : `No ${lost.join(' and no ')} runs`;
+  return lost.length === 0 || product?.unreachable ? undefined : `No ${lost.join(' and no ')} runs`;
 }
 
-/** For each component that lacks a ready pod: how many are ready, and which are not. */
+/** For each component that lacks a ready pod: how many are ready, and which are not. It repeats no quote of the verdict. */
 export function podWords(
   product: ProductView | undefined,
 ): readonly { readonly count: string; readonly troubles: string }[] {
+  if (product?.unreachable !== undefined) return [];
   // A ring's issues name its pods that are down.
   const gossiping = (product?.components ?? [])
     .filter(({ pods }) => pods.some(({ state }) => state === 'unready'))
@@ -154,14 +161,19 @@ export function podWords(
       })),
       expected: pods.length,
     }));
+  const quoted = product ? [...causesIn(product.writes), ...causesIn(product.queries)] : [];
+  const brief = (trouble: string): string =>
+    quoted.some(({ said }) => said && trouble.includes(said)) ? 'is not ready' : trouble;
   const all = [...(product?.services ?? []), ...gossiping].flatMap(({ name, expected, pods }) => {
-    const troubles = pods.flatMap(({ id, trouble }) =>
-      trouble === undefined ? [] : `${id} ${trouble}`,
+    const troubled = pods.filter(({ trouble }) => trouble !== undefined);
+    const troubles = [...groupBy(troubled, ({ trouble = '' }) => brief(trouble))].map(
+      ([trouble, same]) =>
+        `${named(same.map(({ id }) => id))}${same.length > 1 ? `: ${trouble.replace(/^is /, '')}` : ` ${trouble}`}`,
     );
-    const ready = pods.length - troubles.length;
+    const ready = pods.length - troubled.length;
     if (ready === expected || pods.length === 0) return [];
     if (pods.length < expected) troubles.push(`${expected - pods.length} missing from DNS`);
-    return { name, ready, expected, troubles: `${named(troubles)}.` };
+    return { name, ready, expected, troubles: `${named(troubles, '; ')}.` };
   });
   // A single binary is a pod of several components.
   return [...groupBy(all, ({ troubles }) => troubles).values()].flatMap(([first, ...others]) => {
@@ -177,18 +189,50 @@ export function podWords(
 
 export const IF_LOST = 'If that is intended, restart this observer.';
 
-/** A sentence for each path of the product, then one that says what they leave out. */
+/** `Writes: 40% fail`. */
+export function pathWords(
+  product: ProductView,
+  path: 'writes' | 'queries',
+  percent: (share: number) => string,
+): string {
+  const { state, failing, parts } = product[path];
+  const isUnchecked = state === 'unknown' && parts.every((part) => part.state !== 'unknown');
+  const words = isUnchecked ? 'not checked' : state;
+  if (path === 'queries') return `Queries: ${words}`;
+  return `Writes: ${state === 'fail' ? `${failing === 1 ? 'all' : percent(failing)} ` : ''}${words}`;
+}
+
+/** A sentence for each path of the product. Each reason is given once. */
 export function productWords(
-  { writes, queries, unprobed }: ProductView,
+  product: ProductView,
   percent: (share: number) => string,
 ): readonly string[] {
-  const words = (path: PathView, share: string): string => {
-    if (path.state === 'work') return 'work';
-    if (path.state === 'fail') return `${share}fail, because ${reasonsOf(causesIn(path))}`;
-    return path.parts.every(({ state }) => state !== 'unknown')
-      ? 'not checked'
-      : `unknown, because ${reasonsOf(causesIn(path))}`;
-  };
+  const loss = lossWords(product);
+  const [ofWrites, ofQueries] = [causesIn(product.writes), causesIn(product.queries)];
+  const further = ofQueries.filter(({ reason }) =>
+    ofWrites.every((told) => !loss && told.reason !== reason),
+  );
+  const because = (lead: string, parts: readonly PartView[]): string =>
+    parts.length > 0 ? `, ${lead} ${loss ?? reasonsOf(parts)}` : '';
+  const why =
+    further.length < ofQueries.length
+      ? `, for the same reason${because('and because', further)}`
+      : because('because', further);
+  return [
+    `${pathWords(product, 'writes', percent)}${because('because', ofWrites)}.`,
+    `${pathWords(product, 'queries', percent)}${why}.`,
+  ];
+}
+
+/** The reason that stands for all others once the whole product has stopped. */
+function lossWords(product: ProductView): string | undefined {
+  return product.unreachable === 'stopped' && productFails(product)
+    ? `no process of ${product.name} answers`
+    : undefined;
+}
+
+/** What the verdicts on the paths leave out. */
+export function limitWords({ writes, queries }: ProductView): readonly string[] {
   const unknown = [writes, queries]
     .filter(({ state }) => state !== 'unknown')
     .flatMap(({ parts }) => parts.filter((part) => part.state === 'unknown' && !isConflict(part)))
@@ -196,12 +240,52 @@ export function productWords(
   const listed = (label: string, names: readonly string[]): readonly string[] =>
     names.length === 0 ? [] : [`${label}: ${[...new Set(names)].join(', ')}.`];
   return [
-    `Writes: ${words(writes, `${writes.failing === 1 ? 'all' : percent(writes.failing)} `)}.`,
-    `Queries: ${words(queries, '')}.`,
     ...listed('Unknown, as never seen or assumed', unknown),
     ...listed('Not checked', [...writes.notChecked, ...queries.notChecked]),
-    ...(unprobed === undefined ? [] : [unprobed]),
   ];
+}
+
+/** What else is wrong with the product or its observation, unless the verdict says so already. */
+export function warningWords(product: ProductView | undefined): readonly string[] {
+  if (product === undefined || product.unreachable !== undefined) return [];
+  const { unprobed, outsiders, misaddressed = [] } = product;
+  const told = reasonsOf([...causesIn(product.writes), ...causesIn(product.queries)]);
+  const addresses = [...new Set(misaddressed.map(({ id, trouble }) => `${id} ${trouble}`))].filter(
+    (text) => !told.includes(text),
+  );
+  return [
+    addresses.length > 0 ? `${named(addresses)}.` : undefined,
+    conflictOf(product) && !productFails(product) ? undefined : unprobed,
+    outsiders &&
+      `Not in this cluster, and so not observed: ${named(outsiders)} of -product.config. Its settings may still be in use here.`,
+  ].filter((text) => text !== undefined);
+}
+
+/** The causes and issues that neither the verdict nor the action tells already. */
+export function findingsOf({
+  causes = [],
+  issues,
+  product,
+  action,
+  blind,
+}: ClusterView): Pick<ClusterView, 'issues'> & { readonly causes: readonly Cause[] } {
+  // To an observer that has lost the product, everything looks dead.
+  if (product?.unreachable !== undefined && !blind) return { causes: [], issues: [] };
+  return { causes: causes.filter(({ kind }) => action === undefined || kind !== 'forget'), issues };
+}
+
+/** The command of an action, for the node at `url`. */
+export function commandAt({ command }: Action, url: string | undefined): string | undefined {
+  return url && command?.startsWith('ml-server ') ? `${command} --url=${url}` : command;
+}
+
+/** How many healthy replicas the keys have that have enough, but not all: `2 of 3`. */
+export function replicaWords(
+  { rf, needed }: Pick<ClusterView['ring'], 'rf' | 'needed'>,
+  { healthy = rf, spare = 0 }: Partial<Pick<ClusterView, 'healthy' | 'spare'>>,
+): string {
+  const most = Math.max(needed, Math.min(rf - 1, healthy));
+  return `${needed + spare < most ? `${needed + spare} to ` : ''}${most} of ${rf}`;
 }
 
 /** The unavailable instances of the other rings, as a sentence. They are no issue of this ring, but close its gate. */
@@ -209,7 +293,9 @@ export function elsewhereWords({
   product,
   ring,
 }: Pick<ClusterView, 'product' | 'ring'>): string | undefined {
-  const others = (product?.unavailable ?? []).filter((one) => one.ring !== ring.name);
+  const all = product?.unreachable === undefined ? (product?.unavailable ?? []) : [];
+  const here = new Set(all.filter((one) => one.ring === ring.name).map(({ id }) => id));
+  const others = all.filter(({ id }) => !here.has(id));
   if (others.length === 0) return undefined;
   return `In other rings: ${named(others.map(({ id, trouble, ring }) => `${id} ${trouble} (${ring})`))}.`;
 }

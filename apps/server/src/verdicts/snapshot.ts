@@ -17,9 +17,6 @@ const PROPAGATION_MS = 15_000;
 /** A heartbeat that arrives within this time after a crash may have been sent before it. */
 const IN_FLIGHT_MS = 3000;
 
-/** By then gossip suspects a process that has crashed. */
-const SUSPICION_MS = 30_000;
-
 /** A snapshot of a ring and of the gossip members: the input of most verdicts. */
 export interface ClusterSnapshot {
   readonly watch: ClusterWatch;
@@ -79,9 +76,7 @@ function runsOn(watch: ClusterWatch, { member, state }: MemberSnapshot, probe: P
     const instance = ring.stored.get(member.name) ?? ring.stored.get(withoutSuffix(member.name));
     return instance === undefined ? [] : { ring, instance };
   });
-  // A firewall may reject this node's pings too, but not those of the other members.
-  const answersPings =
-    probe.ping === 'answered' || (state === 'alive' && unixMs - probe.sinceUnixMs > SUSPICION_MS);
+  const answersPings = probe.ping === 'answered';
   if (entries.length === 0) return answersPings;
   return entries.some(({ ring, instance }) => {
     const { ms } = ring.silenceOf(instance, unixMs);

@@ -14,6 +14,7 @@ import { componentPort, httpPorts } from './http-ports.ts';
 import { MemberProbes } from './member-probes.ts';
 import type { Member } from './member-snapshots.ts';
 import { PodWatch, type Probes, type ServiceState } from './pod-watch.ts';
+import { ProductContact } from './product-contact.ts';
 import { ProductSearch } from './product-search.ts';
 import { PROBE_MS } from './ready-probe.ts';
 import { RingHosts } from './ring-hosts.ts';
@@ -40,6 +41,8 @@ export class ClusterWatch implements MemberObserver {
   /** Undefined without a product, or if the probes are off. */
   readonly memberProbes: MemberProbes | undefined;
   readonly ringHosts: RingHosts | undefined;
+  /** Undefined unless this node is the observer of a product. */
+  readonly contact: ProductContact | undefined;
   readonly verdicts: Readonly<Record<'writes' | 'queries', VerdictHistory>> = {
     writes: new VerdictHistory(),
     queries: new VerdictHistory(),
@@ -84,6 +87,8 @@ export class ClusterWatch implements MemberObserver {
     const ping = async (to: Member) => await member.cluster.kv.memberlist?.ping(to);
     this.memberProbes = http && used && new MemberProbes(http, runtime, used.askReady, ping);
     this.ringHosts = http && used && new RingHosts(http, used.askReady);
+    if (product !== undefined && member.ringFlags.mode === 'observer')
+ this.contact = new ProductContact(member.cluster.kv, this.memberProbes);
     this.#search = knowledge.searchesProduct
       ? new ProductSearch(member.cluster.kv, this.memberProbes, knowledge.showsWorkers)
       : undefined;
@@ -157,10 +162,6 @@ export class ClusterWatch implements MemberObserver {
   /** Whether this node has joined and read the cluster's rings. Until then, an empty ring proves nothing. */
   get hasSynced(): boolean {
     return this.#pollsSinceJoin >= POLLS_TO_SYNC;
-  }
-
-  get observesProduct(): boolean {
-    return this.knowledge.product !== undefined && this.#member.ringFlags.mode === 'observer';
   }
 
   /** An observer with no address to join, which no member has joined either. */
@@ -262,6 +263,7 @@ export class ClusterWatch implements MemberObserver {
     if (this.cluster.kv.runtime.clock.now() >= this.#nextProbeMs) void this.probe();
     this.memberProbes?.poll(this.members, () => httpPorts(this.knowledge, this.rings));
     this.#member.derivedSeeds?.poll();
+    void this.contact?.poll();
     this.#search?.poll(this.members);
     const isSampled = this.cluster.kv.runtime.clock.now() >= this.#nextSampleMs;
     if (isSampled) {

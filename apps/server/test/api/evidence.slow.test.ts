@@ -148,6 +148,7 @@ describe('a new firewall', () => {
     setAll(cluster, { answer: 'ECONNREFUSED' });
     await cluster.runFor(80_000);
     await cluster.stop('pyroscope-0', { unregisters: true });
+    await cluster.runFor(3000);
     await cluster.start([{ id: 'pyroscope-0', port: 1 }], RINGS);
     setAll(cluster, { answer: 'ECONNREFUSED' });
     await cluster.runFor(15_000);

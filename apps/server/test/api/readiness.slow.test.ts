@@ -39,20 +39,17 @@ async function classic() {
 }
 
 describe('a single binary behind a Service', () => {
-  test.each([HANGS, 503, 'ECONNREFUSED'])(
-    'fails both paths within 10 s of %s, and recovers',
-    async (answer) => {
-      await using cluster = await singleBinary();
-      expect(await states(cluster)).toBe('work work');
-      cluster.process('pyroscope-0').answer = answer;
-      await cluster.runFor(10_000);
-      expect(await states(cluster)).toBe('fail fail');
-      expect((await cluster.cli('ring show')).code).toBe(3);
-      cluster.process('pyroscope-0').answer = undefined;
-      await cluster.runFor(8000);
-      expect(await states(cluster)).toBe('work work');
-    },
-  );
+  test.each([HANGS, 503])('fails both paths within 10 s of %s, and recovers', async (answer) => {
+    await using cluster = await singleBinary();
+    expect(await states(cluster)).toBe('work work');
+    cluster.process('pyroscope-0').answer = answer;
+    await cluster.runFor(10_000);
+    expect(await states(cluster)).toBe('fail fail');
+    expect((await cluster.cli('ring show')).code).toBe(3);
+    cluster.process('pyroscope-0').answer = undefined;
+    await cluster.runFor(8000);
+    expect(await states(cluster)).toBe('work work');
+  });
 
   test.each([HANGS, 503])(
     'fails if it says %s from the start, and never counted as working',

@@ -44,16 +44,26 @@ export const LAYOUTS = {
   },
 };
 
+/** With the default of Pyroscope's chart, which takes one replica. */
+export const ALL_LAYOUTS = {
+  ...LAYOUTS,
+  'the only pod': {
+    ...LAYOUTS['single binaries'],
+    config: `target: all\n${pyroscope().replace('factor: 3', 'factor: 1')}`,
+    pods: { pyroscope: ['collectors/ring', DISTRIBUTORS, FRONTENDS] },
+  },
+};
+
 /** Starts a layout. The seed decides whether it has Services, and whether the pods in Pyroscope's rings have their own ports. */
-export async function deploy(layout: keyof typeof LAYOUTS, seed: number, flags: string[]) {
-  const { config, steady, pods } = LAYOUTS[layout];
+export async function deploy(layout: keyof typeof ALL_LAYOUTS, seed: number, flags: string[], replicas = 2) {
+  const { config, steady, pods } = ALL_LAYOUTS[layout];
   const hasService = seed % 2 === 1;
   const hasOwnPorts = seed % 4 >= 2 && /pyroscopedb|metastore/.test(config);
   const cluster = await ProductCluster.open(config);
   const roles = {};
   for (const [role, keys] of Object.entries({ ...steady, ...pods })) {
     const hasPort = hasOwnPorts && (keys.includes(DISTRIBUTORS) || role in steady);
-    const instances = many(role, role in steady ? 3 : 2);
+    const instances = many(role, role in steady ? 3 : replicas);
     await cluster.start(
       instances.map(({ id }, at) => ({ id, port: hasPort ? 4040 + at : undefined })),
       keys,

@@ -62,6 +62,13 @@ export function toneOfEntry({ kind }: JournalEntryView): Tone {
   return TONES[kind] ?? 'move';
 }
 
+/** A change of verdict without its reason, for a page that gives that already. */
+export function withoutReason(entry: JournalEntryView): JournalEntryView {
+  return entry.kind.startsWith('verdict')
+    ? { ...entry, text: entry.text.replace(/, because .*/, '.') }
+    : entry;
+}
+
 /** What changed a key of the store: its deletions and, if it is a ring, what its instances did beside heartbeats. */
 export function entriesOfKey(
   entries: readonly JournalEntryView[],

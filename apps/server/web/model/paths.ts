@@ -6,7 +6,7 @@ import type {
   ProductView,
 } from '../../src/contract/schema/cluster.ts';
 import type { VerdictsView } from '../../src/contract/schema/history.ts';
-import { reasonsOf, subjectOf } from '../../src/verdicts/ring-words.ts';
+import { conflictOf, reasonsOf, subjectOf } from '../../src/verdicts/ring-words.ts';
 import type { Tone } from './condition.ts';
 
 export type Path = 'writes' | 'queries';
@@ -103,14 +103,17 @@ export function ringDecides({ ring }: Pick<ClusterView, 'ring'>): boolean {
   return ring.strategy !== 'list' || ring.partitions !== undefined;
 }
 
-/** Whether a picture of the ring helps. Beside a failure that has another cause, it misleads. */
+/** Whether a picture of the ring helps. Beside a failure that has another cause, or evidence against the ring, it misleads. */
 export function explainsVerdict(cluster: Pick<ClusterView, 'ring' | 'product'>): boolean {
   const failing = PATHS.flatMap((path) => cluster.product?.[path].parts ?? []).filter(
     ({ state }) => state === 'fail',
   );
+  if (cluster.product?.unreachable !== undefined) return false;
   return (
     ringDecides(cluster) &&
-    (failing.length === 0 || failing.some(({ name }) => name === cluster.ring.name))
+    (failing.length === 0
+      ? conflictOf(cluster.product) === undefined
+      : failing.some(({ name }) => name === cluster.ring.name))
   );
 }
 

@@ -2,6 +2,7 @@ import { count, keyShare, list } from '../../src/contract/format.ts';
 import type { ClusterView, Issue, ProductView } from '../../src/contract/schema/cluster.ts';
 import type { InstanceView } from '../../src/contract/schema/instances.ts';
 import {
+  causesIn,
   conflictOf,
   failureReasons,
   IF_LOST,
@@ -9,6 +10,7 @@ import {
   podWords,
   productFails,
   queryFailure,
+  reasonsOf,
   safeText,
 } from '../../src/verdicts/ring-words.ts';
 import type { Tone } from './condition.ts';
@@ -48,15 +50,24 @@ type Judged = Pick<
 /** The answer to "does anything fail?". It speaks of keys: instances that are down may or may not matter. */
 export function verdictOf(cluster: Judged): Verdict {
   const { total, healthy, assumed, issues, product } = cluster;
-  if (product !== undefined && failsElsewhere(cluster) && !isPartitioned(issues))
-    return productVerdict(product);
+  // An observer that saw the pods stop is alone because they fail.
+  const isFailing =
+    product?.unreachable === 'stopped'
+      ? productFails(product)
+      : failsElsewhere(cluster) && !isPartitioned(issues);
+  if (product !== undefined && isFailing) return productVerdict(product);
+  if (product?.unreachable !== undefined && cluster.blind !== true) {
+    const headline = `No member of ${product.name} answers, so all requests may fail`;
+    const detail = 'Either all its machines are lost, or this observer is cut off from them.';
+    return { tone: 'bad', word: 'No answer', headline, detail };
+  }
   const conflict = productFails(product) || isPartitioned(issues) ? undefined : conflictOf(product);
   if (product !== undefined && conflict !== undefined)
     return {
       tone: 'warn',
       word: 'Unsure',
       headline: unknownHeadline(product),
-      detail: `That is because ${conflict.reason}. ${conflict.next}`,
+      detail: `That is because ${conflict.reason}.`,
     };
   const verdict = judge(cluster);
   if (verdict.tone === 'ok' && assumed === undefined) return beyondRing(verdict, product);
@@ -76,12 +87,25 @@ function beyondRing(verdict: Verdict, product: ProductView | undefined): Verdict
   if (PATHS.every((path) => product[path].state !== 'unknown')) {
     const [pods] = podWords(product);
     if (pods) return { tone: 'warn', word: 'Degraded', headline: pods.count, detail };
+    if (product.misaddressed !== undefined)
+      return {
+        tone: 'warn',
+        word: 'Degraded',
+        headline: 'Requests work, but an instance has a wrong ring address',
+        detail: '',
+      };
     const notChecked = [...product.writes.notChecked, ...product.queries.notChecked];
     const storage = STORAGE.filter((name) => notChecked.includes(name));
     if (storage.length === 0) return verdict;
     return { ...verdict, word: 'Checked parts healthy', unchecked: list(storage) };
   }
-  return { tone: 'move', word: 'Unsure', headline: unknownHeadline(product), detail };
+  const reasons = reasonsOf(PATHS.flatMap((path) => causesIn(product[path])));
+  return {
+    tone: 'move',
+    word: 'Unsure',
+    headline: unknownHeadline(product),
+    detail: reasons === '' ? detail : `That is because ${reasons}. ${detail}`,
+  };
 }
 
 function unknownHeadline(product: ProductView): string {

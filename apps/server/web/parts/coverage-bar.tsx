@@ -1,6 +1,8 @@
 import type { JSX } from 'preact';
 import { keyShare } from '../../src/contract/format.ts';
+import type { ClusterView } from '../../src/contract/schema/cluster.ts';
 import type { Coverage } from '../../src/verdicts/plan/ring-plan.ts';
+import { replicaWords } from '../../src/verdicts/ring-words.ts';
 
 /** Shares below this are traces of rounding. */
 const NOTHING = 1e-9;
@@ -10,26 +12,30 @@ export function CoverageBar({
   keys: [lost, enough, all],
   rf,
   needed,
+  cluster = {},
 }: {
   readonly keys: Coverage;
   readonly rf: number;
   readonly needed: number;
+  /** Narrows down the number of healthy replicas. */
+  readonly cluster?: Partial<Pick<ClusterView, 'healthy' | 'spare'>>;
 }): JSX.Element {
   const parts = [
     {
       share: all,
       level: 'all',
-      text: rf === 1 ? 'have their replica' : `have ${rf} of ${rf} replicas`,
+      text: `have ${rf} of ${rf} replicas healthy`,
     },
     {
       share: enough,
       level: 'enough',
-      text: rf - needed === 1 ? `have ${needed}, still enough` : 'have fewer, still enough',
+      text: `have ${replicaWords({ rf, needed }, cluster)} replicas healthy, and need ${needed}`,
     },
     {
       share: lost,
       level: 'lost',
-      text: needed === 1 ? 'have none' : `have fewer than ${needed}, too few`,
+      text:
+        needed === 1 ? 'have no healthy replica' : `have fewer than the ${needed} that they need`,
     },
   ].filter(({ share }) => share > NOTHING);
   return (

@@ -1,7 +1,7 @@
 import type { JSX } from 'preact';
 import { useEffect } from 'preact/hooks';
 import { issueAdvice, issueCause, issueTitle } from '../../src/contract/issue-words.ts';
-import type { Cause, Issue } from '../../src/contract/schema/cluster.ts';
+import type { Issue } from '../../src/contract/schema/cluster.ts';
 import { instanceLink, linkTo } from '../address.ts';
 import { live } from '../data/live.ts';
 import { rangeOf } from '../model/journal.ts';
@@ -9,9 +9,8 @@ import { ownNetwork } from '../model/network.ts';
 import { Ago } from './ago.tsx';
 import { ForgetButton } from './forget-button.tsx';
 import { Icon } from './icon.tsx';
-import { withFlags } from './settings.tsx';
 
-/** Something that needs attention: what, since when, who reported it, and what to do. */
+/** Something that needs attention: what, since when, and who reported it. */
 export function IssueRow({
   issue,
   onPoint,
@@ -20,7 +19,7 @@ export function IssueRow({
   readonly issue: Issue;
   /** Called with the instances under the pointer. */
   readonly onPoint?: (ids: readonly string[]) => void;
-  /** Whether the page is about this instance, so that no link leads to it. */
+  /** Whether the page is about this instance, so that it gives advice and no link. */
   readonly isHere?: boolean;
 }): JSX.Element {
   // When the issue is resolved, the row disappears from under the pointer.
@@ -87,9 +86,11 @@ export function IssueRow({
             ))}
           </dl>
         )}
-        <p>
-          <b>{issueAdvice(issue)}</b>
-        </p>
+        {isHere && (
+          <p>
+            <b>{issueAdvice(issue, live.snapshot.value?.cluster.action)}</b>
+          </p>
+        )}
       </div>
       {!isHere && (
         <div class="row">
@@ -105,23 +106,23 @@ export function IssueRow({
   );
 }
 
-/** Why requests fail, and what to do. */
-export function CauseRow({
-  cause: { kind, cause, fix, ids },
+/** A finding that concerns no single instance. */
+export function FindingRow({
+  tone,
+  title,
+  text,
 }: {
-  readonly cause: Cause;
+  readonly tone: 'warn' | 'bad';
+  readonly title: string;
+  readonly text?: string;
 }): JSX.Element {
-  const tone = kind === 'forget' ? 'warn' : 'bad';
   return (
     <article class="issue">
       <Icon name={tone} colour={tone} />
       <div>
-        <h3>{cause}</h3>
-        <p>
-          <b>{withFlags(fix)}</b>
-        </p>
+        <h3>{title}</h3>
+        {text !== undefined && <p>{text}</p>}
       </div>
-      <div class="row">{ids !== undefined && <ForgetButton ids={ids} />}</div>
     </article>
   );
 }

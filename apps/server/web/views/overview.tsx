@@ -7,9 +7,12 @@ import { zonesOf } from '../../src/verdicts/plan/ring-plan.ts';
 import {
   conflictOf,
   elsewhereWords,
+  findingsOf,
   ifDownWords,
   podWords,
+  productFails,
   replayCaveat,
+  warningWords,
 } from '../../src/verdicts/ring-words.ts';
 import { chosenRing, goTo, instanceLink, linkTo } from '../address.ts';
 import { read } from '../data/api.ts';
@@ -21,15 +24,16 @@ import { Ring } from '../drawings/ring.tsx';
 import { RoleDrawing } from '../drawings/role-drawing.tsx';
 import { useWidth } from '../drawings/use-width.ts';
 import type { Tone } from '../model/condition.ts';
-import { lastTrouble, linesOf, withoutRolling } from '../model/journal.ts';
+import { lastTrouble, linesOf, withoutReason, withoutRolling } from '../model/journal.ts';
 import { loadsOf } from '../model/load.ts';
 import { explainsVerdict, lastOutage, PATHS } from '../model/paths.ts';
 import { safeWords, troublesOf, type Verdict, verdictOf } from '../model/verdict.ts';
+import { ActionBox } from '../parts/action-box.tsx';
 import { Ago } from '../parts/ago.tsx';
 import { CoverageBar } from '../parts/coverage-bar.tsx';
 import { EventList } from '../parts/event-row.tsx';
 import { Icon } from '../parts/icon.tsx';
-import { CauseRow, IssueRow } from '../parts/issue-row.tsx';
+import { FindingRow, IssueRow } from '../parts/issue-row.tsx';
 import { Partitions } from '../parts/partitions.tsx';
 import { Pill } from '../parts/pill.tsx';
 import { Playground } from '../parts/playground.tsx';
@@ -81,7 +85,6 @@ export function Overview({ snapshot }: ViewProps): JSX.Element {
           <LatestEvents />
         </section>
       )}
-      <Settings ring={cluster.ring} />
       <LastHour ring={cluster.ring} instances={instances} />
       {showsRing && (
         <section class={placesKeys ? 'grid two' : 'grid'}>
@@ -101,6 +104,7 @@ export function Overview({ snapshot }: ViewProps): JSX.Element {
           <LatestEvents />
         </section>
       )}
+      <Settings ring={cluster.ring} />
     </div>
   );
 }
@@ -129,8 +133,12 @@ function Answer({
     showsRing || ofRing.tone !== 'ok'
       ? ofRing
       : { ...ofRing, headline: `Writes and queries of ${cluster.product?.name} work`, detail: '' };
-  const { ring, issues, keys, product, causes = [] } = cluster;
-  const ifDown = ifDownWords(cluster, keyShare);
+  const { ring, keys, product, action } = cluster;
+  const { causes, issues } = findingsOf(cluster);
+  // While requests fail or may, the only restart to think of is that of the action.
+  const isUrgent =
+    product?.name !== undefined && (productFails(product) || conflictOf(product) !== undefined);
+  const ifDown = product?.unreachable ? undefined : ifDownWords(cluster, keyShare);
   const elsewhere = elsewhereWords(cluster);
   const hasKeys = keys.some((share) => share > 0);
   return (
@@ -144,39 +152,31 @@ function Answer({
       </div>
       <h1>{verdict.headline}</h1>
       {verdict.detail !== '' && <p class="mute">{verdict.detail}</p>}
-      <Assumed text={product?.unprobed} />
+      {action !== undefined && <ActionBox action={action} />}
+      {warningWords(product).map((text) => (
+        <Assumed key={text} text={text} />
+      ))}
       {ifDown !== undefined && <p class="safe assumed">{ifDown}</p>}
       <Assumed text={cluster.assumed} />
-      {hasKeys && showsRing && <CoverageBar keys={keys} rf={ring.rf} needed={ring.needed} />}
-      {(hasKeys || (ring.strategy === 'list' && cluster.total > 0)) && (
+      {hasKeys && showsRing && (
+        <CoverageBar keys={keys} rf={ring.rf} needed={ring.needed} cluster={cluster} />
+      )}
+      {!isUrgent && (hasKeys || (ring.strategy === 'list' && cluster.total > 0)) && (
         <p class="safe">
           <b>Safe to restart now:</b> {safeWords(cluster, instances)} {replayCaveat(cluster)}
         </p>
       )}
-      {causes.map((cause) => (
-        <CauseRow key={cause.cause} cause={cause} />
+      {causes.map(({ cause }) => (
+        <FindingRow key={cause} tone="bad" title={cause} />
       ))}
       {issues.map((issue) => (
         <IssueRow key={`${issue.kind} ${issue.ids[0]}`} issue={issue} onPoint={onPoint} />
       ))}
       {podWords(product).map(({ count, troubles }) => (
-        <article key={count} class="issue">
-          <Icon name="warn" colour="warn" />
-          <div>
-            <h3>{count}</h3>
-            <p>{troubles}</p>
-          </div>
-        </article>
+        <FindingRow key={count} tone="warn" title={count} text={troubles} />
       ))}
-      {elsewhere !== undefined && (
-        <article class="issue">
-          <Icon name="warn" colour="warn" />
-          <div>
-            <h3>{elsewhere}</h3>
-          </div>
-        </article>
-      )}
-      {issues.length === 0 && elsewhere === undefined && verdict.tone === 'ok' && (
+      {elsewhere !== undefined && <FindingRow tone="warn" title={elsewhere} />}
+      {action === undefined && elsewhere === undefined && verdict.tone === 'ok' && (
         <NothingToDo verdicts={verdicts} />
       )}
     </div>
@@ -315,7 +315,7 @@ function ToneIcon({ tone }: { readonly tone: Tone }): JSX.Element {
 
 function LatestEvents(): JSX.Element {
   const entries = live.journal.value?.entries ?? [];
-  const lines = linesOf(withoutRolling(entries).rest).slice(0, LAST_LINES);
+  const lines = linesOf(withoutRolling(entries).rest.map(withoutReason)).slice(0, LAST_LINES);
   return (
     <div class="card first">
       <div class="card-head">

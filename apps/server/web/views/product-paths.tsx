@@ -2,7 +2,7 @@ import type { ComponentChildren, JSX } from 'preact';
 import { clock, keyShare } from '../../src/contract/format.ts';
 import type { ClusterView, ProductView } from '../../src/contract/schema/cluster.ts';
 import type { VerdictsView } from '../../src/contract/schema/history.ts';
-import { productWords } from '../../src/verdicts/ring-words.ts';
+import { limitWords, pathWords } from '../../src/verdicts/ring-words.ts';
 import { linkTo } from '../address.ts';
 import { live } from '../data/live.ts';
 import { VerdictStrip } from '../drawings/verdict-strip.tsx';
@@ -28,8 +28,6 @@ export function ProductPaths({
   readonly verdicts: VerdictsView | undefined;
   readonly children?: ComponentChildren;
 }): JSX.Element {
-  const [writes, queries, ...limits] = productWords({ ...product, unprobed: undefined }, keyShare);
-  const words = { writes, queries };
   const now = live.now.value;
   const from = Math.max(cluster.startedAt, now - DAY_MS);
   return (
@@ -38,7 +36,7 @@ export function ProductPaths({
         <div key={path} class="path">
           <h2 class="state" data-tone={TONES[product[path].state]}>
             <Icon name={TONES[product[path].state]} colour={TONES[product[path].state]} />
-            {words[path]}
+            {pathWords(product, path, keyShare)}
           </h2>
           <ol class="hops" aria-label={`The path of ${path}`}>
             {stepsOf(cluster, product, path).map((step) => (
@@ -67,7 +65,7 @@ export function ProductPaths({
         </p>
       </div>
       <div class="path">
-        <p class="small mute">{limits.join(' ')}</p>
+        <p class="small mute">{limitWords(product).join(' ')}</p>
         {children}
       </div>
     </section>

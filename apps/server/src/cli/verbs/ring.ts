@@ -1,26 +1,12 @@
 import { parseDuration } from '@ml/config';
-import { hex, percent } from '../../contract/format.ts';
-import { issueAdvice, issueCause, issueLine } from '../../contract/issue-words.ts';
-import type { ClusterView, Issue, PartitionView } from '../../contract/schema/cluster.ts';
+import { hex } from '../../contract/format.ts';
+import type { ClusterView } from '../../contract/schema/cluster.ts';
 import { count } from '../../contract/schema/common.ts';
 import type { ForgetRequest, Forgotten, InstanceView } from '../../contract/schema/instances.ts';
 import { keyHashSchema, type OwnersView } from '../../contract/schema/owners.ts';
-import { relative, rfc3339 } from '../../contract/time.ts';
-import {
-  conflictOf,
-  elsewhereWords,
-  IF_LOST,
-  ifDownWords,
-  lostWords,
-  podWords,
-  productFails,
-  productWords,
-  replayCaveat,
-  safeText,
-  sourceWords,
-  unreadable,
-} from '../../verdicts/ring-words.ts';
+import { conflictOf, productFails } from '../../verdicts/ring-words.ts';
 import type { ApiClient } from './api-client.ts';
+import { ringText } from './ring-text.ts';
 import { json, lines, table } from './text.ts';
 import { exitCodes, usageError, type Verb } from './verb.ts';
 
@@ -32,7 +18,9 @@ export const ringShow: Verb = {
     const { ring } = options;
     const cluster = await api.get<ClusterView>('/cluster', { ring });
     const instances = await api.get<readonly InstanceView[]>('/instances', { ring });
-    terminal.write(options.json ? json({ cluster, instances }) : ringText(cluster, instances));
+    terminal.write(
+      options.json ? json({ cluster, instances }) : ringText(cluster, instances, options.url),
+    );
     const { keys, failingWrites = keys[0], queries, outage, assumed } = cluster;
     const fails = failingWrites > 0 || queries === 'fail';
     // A ring that was asked for by name counts even if the product works without it, as that of the compactors.
@@ -43,117 +31,6 @@ export const ringShow: Verb = {
     return isUnknown ? exitCodes.unknown : exitCodes.done;
   },
 };
-
-/** The verdict, what needs attention, the settings, then the instances with the unhealthy ones first. */
-export function ringText(cluster: ClusterView, instances: readonly InstanceView[]): string {
-  const { now, ring, total, healthy, assumed, issues } = cluster;
-  const troubles = [
-    ...podWords(cluster.product).map(({ count, troubles }) => `! ${count}: ${troubles}`),
-    ...(cluster.causes ?? []).flatMap(({ cause, fix }) => [`! ${cause}`, `  ${fix}`]),
-    ...issues.flatMap((issue) => issueLines(issue, now)),
-    ...[lostWords(cluster.product) ?? []].flat().map((line) => `! ${line}. ${IF_LOST}`),
-    ...[elsewhereWords(cluster) ?? []].flat().map((line) => `! ${line}`),
-  ];
-  const others = cluster.rings.filter(({ key }) => key !== ring.key).map(({ name }) => name);
-  const otherRings = `Other rings, for --ring: ${others.join(', ')}.`;
-  if (total === 0) {
-    return lines([
-      `Ring ${ring.name} has no instances: its key ${ring.key} is empty or missing on ${cluster.self}.`,
-      ...(cluster.outage || cluster.blind || productFails(cluster.product)
-        ? serviceLines(cluster)
-        : []),
-      others.length === 0 ? 'This node knows no other ring.' : otherRings,
-      ...troubles,
-    ]);
-  }
-  const settings = (ring.settings ?? []).map((one) => [
-    one.name,
-    one.value,
-    sourceWords(one, ring.product),
-  ]);
-  const rows = instances
-    .toSorted((a, b) => Number(a.healthy) - Number(b.healthy))
-    .map((one) => [
-      one.id,
-      one.zone,
-      one.healthy ? one.ring.state : `${one.ring.state}, not healthy`,
-      relative(one.ring.heartbeat, now),
-      ring.strategy === 'list' ? '-' : percent(one.holds),
-      one.gossip?.state ?? one.evidence ?? 'unknown',
-      one.addr,
-    ]);
-  const suspected = cluster.ifDown?.ids.length ?? 0;
-  const verdict = lines([
-    `Ring ${ring.name}: ${healthy} of ${total} instances are healthy${suspected > 0 ? `, but ${suspected} may be down` : ''}.`,
-    ...(assumed === undefined ? [] : [assumed]),
-    ...serviceLines(cluster),
-    `Safe to restart now: ${safeText(cluster, instances, 'see --json')}.`,
-    ...[replayCaveat(cluster) ?? []].flat(),
-    ...troubles,
-    ...(others.length === 0 ? [] : [otherRings]),
-  ]);
-  return [
-    verdict,
-    ...(cluster.partitions === undefined ? [] : [partitionTable(cluster.partitions)]),
-    ...(settings.length > 0 ? [table([['SETTING', 'VALUE', 'SOURCE'], ...settings])] : []),
-    table([['INSTANCE', 'ZONE', 'STATE', 'HEARTBEAT', 'HOLDS', 'GOSSIP', 'ADDRESS'], ...rows]),
-  ].join('\n');
-}
-
-/** Whether the product's writes and queries work, and the keys of this ring. */
-function serviceLines(cluster: ClusterView): readonly string[] {
-  const { product, assumed, outage, failingSince: since, now } = cluster;
-  const hedge = assumed === undefined || outage === true ? '' : ', if the assumptions hold';
-  // In a cluster of ml-servers, the keys say it all.
-  const isPlain =
-    product?.name === undefined && product?.queries.parts.length === 0 && outage !== true;
-  return [
-    ...(product === undefined || (isPlain && product.writes.parts.length < 2)
-      ? []
-      : productWords(product, percent)),
-    conflictOf(product)?.next,
-    keysLine(
-      cluster,
-      conflictOf(product) && !productFails(product)
-        ? ', by the heartbeats that this node sees'
-        : hedge,
-    ),
-    since && (productFails(product) || conflictOf(product) === undefined)
-      ? `Failing since ${rfc3339(since.t - (since.t % 1000))} (${relative(since.t, now)})${since.orEarlier ? ' or earlier' : ''}${hedge}.`
-      : undefined,
-    ifDownWords(cluster, percent),
-  ].filter((line) => line !== undefined);
-}
-
-function keysLine({ ring, keys, outage }: ClusterView, hedge: string): string | undefined {
-  const [lost, enough, all] = keys;
-  if (outage === true && (ring.strategy === 'list' || lost < 1))
-    return 'No instance of this ring can serve.';
-  if (ring.strategy === 'list') return undefined;
-  return `Keys${hedge}: ${percent(all)} have all replicas, ${percent(enough)} have only a quorum, ${percent(lost)} cannot be written.`;
-}
-
-/** The partitions without a healthy owner first. */
-function partitionTable(partitions: readonly PartitionView[]): string {
-  const broken = new Set(unreadable(partitions));
-  const rows = partitions
-    .toSorted((a, b) => Number(broken.has(b)) - Number(broken.has(a)))
-    .map(({ id, state, owners }) => [
-      `${id}`,
-      state,
-      owners.map((one) => (one.healthy ? one.id : `${one.id} (not healthy)`)).join(', ') || 'none',
-    ]);
-  return table([['PARTITION', 'STATE', 'OWNERS'], ...rows]);
-}
-
-/** What is wrong since when, and what to do about it. */
-function issueLines(issue: Issue, now: number): readonly string[] {
-  const title = issueLine(issue, (ids) => ids.join(', '));
-  return [
-    `! ${relative(issue.since, now)}: ${title}. ${issueCause(issue)}`,
-    `  ${issueAdvice(issue)}`,
-  ];
-}
 
 export const ringOwner: Verb = {
   name: 'ring owner',

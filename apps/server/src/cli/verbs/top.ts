@@ -1,6 +1,6 @@
 import type { ClusterView } from '../../contract/schema/cluster.ts';
 import type { InstanceView } from '../../contract/schema/instances.ts';
-import { ringText } from './ring.ts';
+import { ringText } from './ring-text.ts';
 import { lines } from './text.ts';
 import { exitCodes, type Verb } from './verb.ts';
 
@@ -21,7 +21,7 @@ export const top: Verb = {
         continue;
       }
       const instances = await api.get<readonly InstanceView[]>('/instances', { ring });
-      const all = ringText(cluster, instances).trimEnd().split('\n');
+      const all = ringText(cluster, instances, options.url).trimEnd().split('\n');
       const { rows } = terminal;
       const shown = rows === undefined ? all : all.slice(0, rows - 1);
       terminal.write(`${rows === undefined ? '' : CLEAR}${shown.join('\n')}\n`);

@@ -124,6 +124,15 @@ const causeSchema = z
   .meta({ id: 'Cause' });
 export type Cause = Described<typeof causeSchema>;
 
+const actionSchema = z
+  .object({
+    text: z.string(),
+    command: z.string().optional().describe('For a shell. One of ml-server may need --url.'),
+    ids: z.array(z.string()).describe('The instances or pods that it is about.'),
+  })
+  .meta({ id: 'Action' });
+export type Action = Described<typeof actionSchema>;
+
 const partitionSchema = z
   .object({
     id: z.int(),
@@ -326,6 +335,11 @@ export const clusterSchema = z
       .array(causeSchema)
       .optional()
       .describe('Why requests fail, beyond the issues of single instances.'),
+    action: actionSchema
+      .optional()
+      .describe(
+        'The one thing to do now. It overrides the fixes of the causes. Only in an answer about now.',
+      ),
     assumed,
     safeToRestart: z.object({
       zones: z
