@@ -167,7 +167,7 @@ function broken(claims, scrapes) {
 const HISTORIES = [
   { layout: 'the only pod', seed: 2, count: 2, replicas: 1 },
   { layout: 'the only pod', seed: 1, count: 1, replicas: 1 },
-  { layout: 'Pyroscope v1', seed: 0, count: 1, replicas: 1 },
+  { layout: 'Pyroscope v1', seed: 4, count: 1, replicas: 1 },
   ...Array.from({ length: ROUNDS }, (_, round) =>
     Object.keys(LAYOUTS).map((layout, at) => ({ layout, seed: round + at, count: 1 + (((round + at + 1) >> 1) % 2) })),
   ).flat(),

@@ -3,6 +3,7 @@ import { issueAdvice } from '../contract/issue-words.ts';
 import type { Action, Cause, Issue, PartView, ProductView } from '../contract/schema/cluster.ts';
 import { isProducts } from '../member/shared-settings.ts';
 import { lifecyclePlace } from '../products/lifecycle.ts';
+import { REFUSED } from '../watch/ready-probe.ts';
 import { availabilityOf, isBlind } from './availability.ts';
 import { causesOf } from './causes.ts';
 import { commandOf, podCommand } from './commands.ts';
@@ -54,8 +55,7 @@ function lossAction(situation: Situation): Action {
     ...new Set(instances.length > 0 ? instances.map(({ id }) => id) : members.map(podOf)),
   ];
   if (product.unreachable === 'stopped' && productFails(product))
-  {  const start = startAction(situation, ids);
- return { ...start, text: `${start.text} If nothing has stopped, a firewall rejects this observer.` };}
+  return startAction(situation, ids);
   return {
     text: `Check whether the machines of ${product.name} are up. If so, open the firewall between them and this observer.`,
     command: podCommand(snapshot.watch, 'machine', ids),
@@ -68,8 +68,8 @@ function forgetAction(snapshot: ClusterSnapshot): Action | undefined {
   if (ids === undefined) return undefined;
   const [them, hold] = ids.length === 1 ? ['it', 'it holds'] : ['them', 'they hold'];
   return {
-    text: `${cause} Forget ${them} now. Data that only ${hold} is missing until you start ${them} again.`,
-    command: commandOf('ml-server ring forget --ring', [snapshot.ring.name, ...ids]),
+    text: `${cause} Forget ${them} now, unless a restart is under way. Data that only ${hold} stays unavailable.`,
+    command: forgetCommand(snapshot, ids),
     ids,
   };
 }
@@ -82,20 +82,18 @@ function failureAction(situation: Situation, part: PartView): Action {
     [ring.name, ring.rules.needs?.voters?.name].includes(part.name),
   );
   const unavailable = own === undefined ? [] : unavailableOf(own);
-  const stopped = unavailable.filter(({ hasStopped, isMissing }) => hasStopped || isMissing);
+  const pods = snapshot.watch.services.find(({ facts }) => facts.component === component)?.pods ?? [];
+  const stopped = [
+    // If a running pod gives a reason, that is the one to follow.
+    ...unavailable.filter(({ hasStopped, isMissing }) => (hasStopped || isMissing) && !part.said),
+    ...pods.filter(({ answer }) => answer === REFUSED),
+  ].map(({ id }) => id);
+  if (stopped.length > 0) return startAction(situation, stopped);
   const troubled = troubledPods(product, part);
-  if (stopped.length > 0 && part.said === undefined)
-    return startAction(
-      situation,
-      stopped.map(({ id }) => id),
-    );
   const ids = troubled.length > 0 ? troubled : unavailable.map(({ id }) => id);
   if (ids.length > 0) {
-    return {
-      text: `Read the log of ${named(ids)}, and repair what keeps ${ids.length === 1 ? 'it' : 'them'} from serving.`,
-      command: podCommand(snapshot.watch, 'log', ids),
-      ids,
-    };
+    const text = `Read the log of ${named(ids)}, and repair what keeps ${ids.length === 1 ? 'it' : 'them'} from serving.`;
+    return podAction(situation, text, 'log', ids);
   }
   const gone = new Set(componentsOf(snapshot).get(component)?.map(podOf));
   return (
@@ -104,12 +102,15 @@ function failureAction(situation: Situation, part: PartView): Action {
   );
 }
 
-function startAction({ snapshot }: Situation, ids: readonly string[]): Action {
-  return {
-    text: `Get ${named(ids)} running again. If ${ids.length === 1 ? 'it keeps' : 'they keep'} stopping, the log says why.`,
-    command: podCommand(snapshot.watch, 'stop', ids),
-    ids,
-  };
+function startAction(situation: Situation, ids: readonly string[]): Action {
+  const doubt = situation.product.unreachable ? ' If nothing has stopped, a firewall rejects this observer.' : '';
+  const text = `Get ${named(ids)} running again. If ${ids.length === 1 ? 'it keeps' : 'they keep'} stopping, the log says why.${doubt}`;
+  return podAction(situation, text, 'stop', ids);
+}
+
+function podAction({ snapshot }: Situation, text: string, question: 'stop' | 'log', ids: readonly string[]): Action {
+  const command = podCommand(snapshot.watch, question, ids);
+  return { text: command?.startsWith('curl') ? `${text} This shows when ${ids[0]} is ready:` : text, command, ids };
 }
 
 function addressAction({ snapshot: { watch }, product }: Situation): Action | undefined {
@@ -160,9 +161,13 @@ function issueAction(situation: Situation): Action | undefined {
   if (issue === undefined) return undefined;
   const { kind, ids } = issue;
   const text = `${ids.length > 0 ? `${named(ids)}: ` : ''}${issueAdvice(issue)}`;
-  const question =
-    kind === 'stuck' ? 'log' : kind === 'gone' || kind === 'silent' ? 'stop' : undefined;
-  return { text, command: question && podCommand(situation.snapshot.watch, question, ids), ids };
+  if (kind === 'missing') return { text, command: forgetCommand(situation.snapshot, ids), ids };
+  if (kind === 'stuck') return podAction(situation, text, 'log', ids);
+  return kind === 'gone' || kind === 'silent' ? podAction(situation, text, 'stop', ids) : { text, ids };
+}
+
+function forgetCommand({ ring }: ClusterSnapshot, ids: readonly string[]): string | undefined {
+  return commandOf('ml-server ring forget --ring', [ring.name, ...ids]);
 }
 
 function causesIn(snapshot: ClusterSnapshot): readonly Cause[] {

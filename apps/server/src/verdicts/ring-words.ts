@@ -37,9 +37,9 @@ export function sourceWords({ source, origin }: Setting, product = 'product'): s
 const MAX_NAMED = 6;
 
 /** `a, b and 3 more`. */
-export function named(names: readonly string[], separator: string = ', '): string {
+export function named(names: readonly string[]): string {
   const more = names.length - MAX_NAMED;
-  return `${names.slice(0, MAX_NAMED).join(separator)}${more > 0 ? ` and ${more} more` : ''}`;
+  return `${names.slice(0, MAX_NAMED).join(', ')}${more > 0 ? ` and ${more} more` : ''}`;
 }
 
 /** A phrase with a capital letter and a full stop. */
@@ -145,7 +145,7 @@ export function lostWords(product: ProductView | undefined): string | undefined 
   return lost.length === 0 || product?.unreachable ? undefined : `No ${lost.join(' and no ')} runs`;
 }
 
-/** For each component that lacks a ready pod: how many are ready, and which are not. It repeats no quote of the verdict. */
+/** For each component that lacks a ready pod: how many are ready, and which are not. It repeats no quote. */
 export function podWords(
   product: ProductView | undefined,
 ): readonly { readonly count: string; readonly troubles: string }[] {
@@ -162,18 +162,17 @@ export function podWords(
       expected: pods.length,
     }));
   const quoted = product ? [...causesIn(product.writes), ...causesIn(product.queries)] : [];
-  const brief = (trouble: string): string =>
-    quoted.some(({ said }) => said && trouble.includes(said)) ? 'is not ready' : trouble;
+  const isQuoted = (trouble = ''): boolean => quoted.some(({ said }) => said && trouble.includes(said));
   const all = [...(product?.services ?? []), ...gossiping].flatMap(({ name, expected, pods }) => {
     const troubled = pods.filter(({ trouble }) => trouble !== undefined);
-    const troubles = [...groupBy(troubled, ({ trouble = '' }) => brief(trouble))].map(
-      ([trouble, same]) =>
-        `${named(same.map(({ id }) => id))}${same.length > 1 ? `: ${trouble.replace(/^is /, '')}` : ` ${trouble}`}`,
-    );
+    const troubles = troubled.map(({ id, trouble }, at) => {
+      const isRepeated = trouble?.includes('“') && troubled.findIndex((one) => one.trouble === trouble) < at;
+      return `${id} ${isRepeated || isQuoted(trouble) ? 'is not ready' : trouble}`;
+    });
     const ready = pods.length - troubled.length;
     if (ready === expected || pods.length === 0) return [];
     if (pods.length < expected) troubles.push(`${expected - pods.length} missing from DNS`);
-    return { name, ready, expected, troubles: `${named(troubles, '; ')}.` };
+    return { name, ready, expected, troubles: `${named(troubles)}.` };
   });
   // A single binary is a pod of several components.
   return [...groupBy(all, ({ troubles }) => troubles).values()].flatMap(([first, ...others]) => {

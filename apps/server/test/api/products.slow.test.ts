@@ -4,7 +4,7 @@ import { PartitionRingDesc, partitionRingCodec } from '@ml/ring/partition';
 import { encodeUtf8, fnv1 } from '@ml/wire';
 import { describe, expect, test } from 'vitest';
 import { readConfig, readFlags } from '../../src/cli/read-config.ts';
-import { ringText } from '../../src/cli/verbs/ring.ts';
+import { ringText } from '../../src/cli/verbs/ring-text.ts';
 import { type ClusterView, clusterSchema } from '../../src/contract/schema/cluster.ts';
 import { keyPlace } from '../../src/verdicts/key-place.ts';
 import { SimCluster } from '../support/cluster.ts';

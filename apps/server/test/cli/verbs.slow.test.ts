@@ -105,8 +105,7 @@ describe('the verbs', () => {
       await cluster.runtime.runFor(2000);
       expect(await run(app, 'ring show')).toEqual({
         code: 0,
-        text: expect.stringContaining(
-          'Ring ml has no instances: its key collectors/ml-ring is empty or missing on a.\nThis node knows no other ring.\n',
+        text: expect.stringMatching(/^Ring ml has no instances: its key collectors\/ml-ring is empty or missing on a\..*This node knows no other ring/s
         ),
       });
       await expect(run(app, 'ring show --ring=other')).rejects.toThrow('has no ring "other"');
@@ -168,7 +167,8 @@ describe('the verbs', () => {
       const { code, text } = await run(app, 'ring show');
       expect(code).toBe(3);
       expect(text).toContain('Safe to restart now: unknown, because this node sees no other');
-      expect(text).toMatch(/^! \d+s ago: b<script> is gone\. .*\n {2}Restart it if it stopped: /m);
+      expect(text).toMatch(/^! \d+s ago: b<script> is gone\. /m);
+      expect(text).toMatch(/^Writes: \S+% fail.*\n\nWhat to do: Check first whether the other members run/);
     });
   });
 
