@@ -169,10 +169,18 @@ const HISTORIES = [
   { layout: 'the only pod', seed: 1, count: 1, replicas: 1 },
   { layout: 'Pyroscope v1', seed: 4, count: 1, replicas: 1 },
   ...Array.from({ length: ROUNDS }, (_, round) =>
-    Object.keys(LAYOUTS).map((layout, at) => ({ layout, seed: round + at, count: 1 + (((round + at + 1) >> 1) % 2) })),
+    Object.keys(LAYOUTS).map((layout, at) => ({
+      layout,
+      seed: round + at,
+      count: 1 + (((round + at + 1) >> 1) % 2),
+    })),
   ).flat(),
 ];
 
-test.each(HISTORIES)('$layout, history $seed, $count observers: outages page, and firewalls fail no requests', { timeout: 300_000 }, async (history) => {
-  expect(await play(history)).toEqual([]);
-});
+test.each(HISTORIES)(
+  '$layout, history $seed, $count observers: outages page, and firewalls fail no requests',
+  { timeout: 300_000 },
+  async (history) => {
+    expect(await play(history)).toEqual([]);
+  },
+);

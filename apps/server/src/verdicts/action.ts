@@ -55,7 +55,7 @@ function lossAction(situation: Situation): Action {
     ...new Set(instances.length > 0 ? instances.map(({ id }) => id) : members.map(podOf)),
   ];
   if (product.unreachable === 'stopped' && productFails(product))
-  return startAction(situation, ids);
+    return startAction(situation, ids);
   return {
     text: `Check whether the machines of ${product.name} are up. If so, open the firewall between them and this observer.`,
     command: podCommand(snapshot.watch, 'machine', ids),
@@ -82,7 +82,8 @@ function failureAction(situation: Situation, part: PartView): Action {
     [ring.name, ring.rules.needs?.voters?.name].includes(part.name),
   );
   const unavailable = own === undefined ? [] : unavailableOf(own);
-  const pods = snapshot.watch.services.find(({ facts }) => facts.component === component)?.pods ?? [];
+  const pods =
+    snapshot.watch.services.find(({ facts }) => facts.component === component)?.pods ?? [];
   const stopped = [
     // If a running pod gives a reason, that is the one to follow.
     ...unavailable.filter(({ hasStopped, isMissing }) => (hasStopped || isMissing) && !part.said),
@@ -103,14 +104,25 @@ function failureAction(situation: Situation, part: PartView): Action {
 }
 
 function startAction(situation: Situation, ids: readonly string[]): Action {
-  const doubt = situation.product.unreachable ? ' If nothing has stopped, a firewall rejects this observer.' : '';
+  const doubt = situation.product.unreachable
+    ? ' If nothing has stopped, a firewall rejects this observer.'
+    : '';
   const text = `Get ${named(ids)} running again. If ${ids.length === 1 ? 'it keeps' : 'they keep'} stopping, the log says why.${doubt}`;
   return podAction(situation, text, 'stop', ids);
 }
 
-function podAction({ snapshot }: Situation, text: string, question: 'stop' | 'log', ids: readonly string[]): Action {
+function podAction(
+  { snapshot }: Situation,
+  text: string,
+  question: 'stop' | 'log',
+  ids: readonly string[],
+): Action {
   const command = podCommand(snapshot.watch, question, ids);
-  return { text: command?.startsWith('curl') ? `${text} This shows when ${ids[0]} is ready:` : text, command, ids };
+  return {
+    text: command?.startsWith('curl') ? `${text} This shows when ${ids[0]} is ready:` : text,
+    command,
+    ids,
+  };
 }
 
 function addressAction({ snapshot: { watch }, product }: Situation): Action | undefined {
@@ -163,7 +175,9 @@ function issueAction(situation: Situation): Action | undefined {
   const text = `${ids.length > 0 ? `${named(ids)}: ` : ''}${issueAdvice(issue)}`;
   if (kind === 'missing') return { text, command: forgetCommand(situation.snapshot, ids), ids };
   if (kind === 'stuck') return podAction(situation, text, 'log', ids);
-  return kind === 'gone' || kind === 'silent' ? podAction(situation, text, 'stop', ids) : { text, ids };
+  return kind === 'gone' || kind === 'silent'
+    ? podAction(situation, text, 'stop', ids)
+    : { text, ids };
 }
 
 function forgetCommand({ ring }: ClusterSnapshot, ids: readonly string[]): string | undefined {

@@ -85,7 +85,9 @@ export function productFails(product: ProductView | undefined): boolean {
 
 /** Each reason with its parts: `the ring is empty (distributor)`. Of conflicts of one kind, the first stands for all. */
 export function reasonsOf(parts: readonly PartView[]): string {
-  return [...groupBy(parts, ({ reason = '', check, said }) => (check ? check + said : reason)).values()]
+  return [
+    ...groupBy(parts, ({ reason = '', check, said }) => (check ? check + said : reason)).values(),
+  ]
     .map((all) => `${all[0]?.reason ?? ''} (${[...new Set(all.map(subjectOf))].join(', ')})`)
     .join('; ');
 }
@@ -162,11 +164,13 @@ export function podWords(
       expected: pods.length,
     }));
   const quoted = product ? [...causesIn(product.writes), ...causesIn(product.queries)] : [];
-  const isQuoted = (trouble = ''): boolean => quoted.some(({ said }) => said && trouble.includes(said));
+  const isQuoted = (trouble = ''): boolean =>
+    quoted.some(({ said }) => said && trouble.includes(said));
   const all = [...(product?.services ?? []), ...gossiping].flatMap(({ name, expected, pods }) => {
     const troubled = pods.filter(({ trouble }) => trouble !== undefined);
     const troubles = troubled.map(({ id, trouble }, at) => {
-      const isRepeated = trouble?.includes('“') && troubled.findIndex((one) => one.trouble === trouble) < at;
+      const isRepeated =
+        trouble?.includes('“') && troubled.findIndex((one) => one.trouble === trouble) < at;
       return `${id} ${isRepeated || isQuoted(trouble) ? 'is not ready' : trouble}`;
     });
     const ready = pods.length - troubled.length;

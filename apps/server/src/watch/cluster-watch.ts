@@ -88,7 +88,7 @@ export class ClusterWatch implements MemberObserver {
     this.memberProbes = http && used && new MemberProbes(http, runtime, used.askReady, ping);
     this.ringHosts = http && used && new RingHosts(http, used.askReady);
     if (product !== undefined && member.ringFlags.mode === 'observer')
- this.contact = new ProductContact(member.cluster.kv, this.memberProbes);
+      this.contact = new ProductContact(member.cluster.kv, this.memberProbes);
     this.#search = knowledge.searchesProduct
       ? new ProductSearch(member.cluster.kv, this.memberProbes, knowledge.showsWorkers)
       : undefined;

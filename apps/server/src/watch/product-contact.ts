@@ -42,7 +42,8 @@ export class ProductContact {
   }
 
   #likeliest(members: readonly Member[]): readonly Member[] {
-    const hasMissed = ({ name }: Member): number => Number(this.#probes?.of(name)?.ping === 'missed');
+    const hasMissed = ({ name }: Member): number =>
+      Number(this.#probes?.of(name)?.ping === 'missed');
     const shuffled = this.#kv.runtime.random.shuffle(members.filter(isProducts));
     return shuffled.toSorted((a, b) => hasMissed(a) - hasMissed(b)).slice(0, MAX_PINGED);
   }

@@ -43,7 +43,9 @@ describe('the metastore', () => {
     ).toBe(1);
     expect(await cluster.cli('ring show')).toMatchObject({
       code: 3,
-      text: expect.stringMatching(/Get metastore-1, metastore-2 running.*metastore-1 does not answer/s),
+      text: expect.stringMatching(
+        /Get metastore-1, metastore-2 running.*metastore-1 does not answer/s,
+      ),
     });
   });
 

@@ -105,7 +105,8 @@ describe('the verbs', () => {
       await cluster.runtime.runFor(2000);
       expect(await run(app, 'ring show')).toEqual({
         code: 0,
-        text: expect.stringMatching(/^Ring ml has no instances: its key collectors\/ml-ring is empty or missing on a\..*This node knows no other ring/s
+        text: expect.stringMatching(
+          /^Ring ml has no instances: its key collectors\/ml-ring is empty or missing on a\..*This node knows no other ring/s,
         ),
       });
       await expect(run(app, 'ring show --ring=other')).rejects.toThrow('has no ring "other"');
@@ -168,7 +169,9 @@ describe('the verbs', () => {
       expect(code).toBe(3);
       expect(text).toContain('Safe to restart now: unknown, because this node sees no other');
       expect(text).toMatch(/^! \d+s ago: b<script> is gone\. /m);
-      expect(text).toMatch(/^Writes: \S+% fail.*\n\nWhat to do: Check first whether the other members run/);
+      expect(text).toMatch(
+        /^Writes: \S+% fail.*\n\nWhat to do: Check first whether the other members run/,
+      );
     });
   });
 

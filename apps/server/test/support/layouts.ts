@@ -55,7 +55,12 @@ export const ALL_LAYOUTS = {
 };
 
 /** Starts a layout. The seed decides whether it has Services, and whether the pods in Pyroscope's rings have their own ports. */
-export async function deploy(layout: keyof typeof ALL_LAYOUTS, seed: number, flags: string[], replicas = 2) {
+export async function deploy(
+  layout: keyof typeof ALL_LAYOUTS,
+  seed: number,
+  flags: string[],
+  replicas = 2,
+) {
   const { config, steady, pods } = ALL_LAYOUTS[layout];
   const hasService = seed % 2 === 1;
   const hasOwnPorts = seed % 4 >= 2 && /pyroscopedb|metastore/.test(config);

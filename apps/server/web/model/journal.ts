@@ -249,7 +249,8 @@ export function troubleOver(entries: readonly JournalEntryView[]): readonly Trou
     if (state === undefined) continue;
     const id = withoutSuffix(name);
     // A graceful leave or a forget does not count as unhealthy.
-    const isOver: boolean = state === 'ok' || ['left', 'instanceLeft', 'instanceForgotten'].includes(kind);
+    const isOver: boolean =
+      state === 'ok' || ['left', 'instanceLeft', 'instanceForgotten'].includes(kind);
     if (isOver) states.delete(id);
     else states.set(id, state);
     const bad = [...states.values()].filter((one) => one === 'unhealthy' || one === 'gone').length;
