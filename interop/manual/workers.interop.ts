@@ -68,7 +68,7 @@ test("three workers split the sites, follow their changes, and take over a kille
   victim.signal('SIGKILL');
   await crawlAll(survivors, 5);
   await shows('2 of 3 instances are healthy');
-  await shows('100.0% have only a quorum');
+  await shows('100.0% have 2 of 3 replicas healthy');
 }, 300_000);
 
 test('the deploy passes in the simulator', async () => {
