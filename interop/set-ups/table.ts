@@ -38,12 +38,11 @@ const AS_SOLE_SEED = { waitS: [1.5, 1.5, 0, 0, 1.5] };
 /** The warnings name the wait, and the seeds that have not started yet. */
 const AFTER_GRACE = {
   waitS: [15, 15, 0, 15, 15],
-  warns:
-    /still no other members|values wait|not ready yet|cannot join.*nobody listens|some addresses/,
+  warns: /still no other members|cannot join.*nobody listens|some addresses/,
 };
 const UNLISTED = {
   names: /publishNotReadyAddresses/,
-  warns: /dns|no member|cannot join|attempt to join|values wait|wait for the join|not ready yet/,
+  warns: /dns|no member|cannot join|attempt to join|wait for the join/,
 };
 
 const { name, ipv4, ipv6 } = MACHINE;
@@ -82,7 +81,7 @@ export const SET_UPS: Readonly<Record<string, SetUp>> = {
   'Service of ready pods, SERVFAIL upstream': {
     ...pods,
     dns: { search, lists: 'ready', upstreamFails: true },
-    waitS: [NEVER, 62, 47, NEVER, NEVER],
+    waitS: [NEVER, 60, 45, NEVER, NEVER],
     ...UNLISTED,
   },
   'copied advertised address': {

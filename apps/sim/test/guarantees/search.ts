@@ -26,16 +26,24 @@ import { prepareSimulation } from '../../src/world/program/simulate.ts';
 import { costRule } from './cost-rule.ts';
 import { MEMBER_RULES } from './member-rules.ts';
 import { OPTION_RULES } from './option-rules.ts';
+import { drawSoleSeed, RESTART_RULE, restartInTurn } from './sole-seed.ts';
 
 const THIS_CHECKOUT = fileURLToPath(new URL('../../../..', import.meta.url));
-const RULES = [...RING_RULES, ...MEMBER_RULES, ...TASK_RULES, ORDER_RULE, ...OPTION_RULES];
+const RULES = [
+  ...RING_RULES,
+  ...MEMBER_RULES,
+  ...TASK_RULES,
+  ORDER_RULE,
+  RESTART_RULE,
+  ...OPTION_RULES,
+];
 /** Long enough for the guarantees to be due again after the last fault. */
 const SETTLE_MS = 40_000;
 /** Lower seeds have only instances of this checkout, so that those which have found a fault keep their meaning. */
 export const FIRST_MIXED_SEED = 100_000;
 /** From here on, seeds also draw the options of `runPerKey()`. */
 export const FIRST_TASK_SEED = 200_000;
-/** From here on, seeds also draw `handover`, and the old release of an odd one is 0.6.0. */
+/** From here on, seeds also draw `handover` and a sole seed, and the old release of an odd one is 0.6.0. */
 export const FIRST_DEPLOY_SEED = 300_000;
 /** The roles that a cluster draws from, see worker.mjs. `r` is an instance of the old release. */
 const MIXES = ['i', 'i', 'i', 'iio', 'iis', 'iiosn', 'iiir', 'iiiosnr'];
@@ -78,7 +86,14 @@ export function setupOf(seed: number, hasOptions = true) {
   // By then, heartbeats travel in vectors.
   return {
     replicas: isLarge ? 50 : replicas,
-    env: { ...env, ROLES, OLD, WRITE_MS, ...tasks },
+    env: {
+      ...env,
+      ROLES,
+      OLD,
+      WRITE_MS,
+      ...tasks,
+      ...(seed >= FIRST_DEPLOY_SEED && drawSoleSeed(seed)),
+    },
     calmMs: 18_000,
   };
 }
@@ -127,11 +142,15 @@ export async function guaranteeSearch(
       const { violations } = new GuaranteeWatch(sim, [...RULES, ...cost], false);
       await started;
       await sim.advance(calmMs);
+      if ('FIRST_PORT' in env) await restartInTurn(sim, seed);
       await live(sim);
       const lines = [...violations].map(([rule, { text }]) => `[${rule.text}] ${text}`);
       if (lines.length > 0) throw new Error(lines.join('\n'));
     },
-    (sim, seed) => overlappingSteps(sim, seed).map((step, at) => ({ number: at + 1, ...step })),
+    (sim, seed) =>
+      'FIRST_PORT' in setupOf(seed).env
+        ? []
+        : overlappingSteps(sim, seed).map((step, at) => ({ number: at + 1, ...step })),
   );
   return { explorer, [Symbol.dispose]: () => rmSync(folder, { recursive: true }) };
 }

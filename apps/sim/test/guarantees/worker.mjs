@@ -8,9 +8,11 @@ import { joinRing, ringCodec } from '@ml/ring';
 const { KIND, STOP, SECRET, JOIN, HOSTNAME, PERSISTENT, ROLE, WRITE_MS = 3000 } = process.env;
 // An instance of the old release (r) has no options for its tasks.
 const { KEYS, BALANCE, MAX_TASKS, HANDOVER, INDEX } = ROLE === 'r' ? {} : process.env;
+const { FIRST_PORT } = process.env;
 const TARGETS = Array.from({ length: 24 }, (_, at) => `${at}-target`);
 const options = {
   join: JOIN,
+  ...(FIRST_PORT && { port: Number(FIRST_PORT) + Number(INDEX), name: `node-${INDEX}` }),
   ...(SECRET && { secret: SECRET }),
   ...(PERSISTENT === 'false' && { persistentConnections: false }),
 };
@@ -39,6 +41,7 @@ async function startRing() {
   // cost-rule.ts and member-rules.ts read these.
   kv.received = received;
   kv.hasNoRing = ROLE === 's' || ROLE === 'n';
+  if (FIRST_PORT) void readFirst(kv);
   const mode = ROLE === 'o' ? 'observer' : 'member';
   const weight = BALANCE === 'weighted' && { config: { numTokens: 64 * (1 + (INDEX % 3)) } };
   const ring = kv.hasNoRing ? undefined : await joinRing({ kv, name: 'workers', mode, ...weight });
@@ -73,6 +76,12 @@ function countingGossip(received) {
     gauge: () => ignored,
     histogram: () => ignored,
   };
+}
+
+/** sole-seed.ts judges the result. */
+async function readFirst(kv) {
+  kv.wasEmpty = (await kv.values().get('started')) === undefined;
+  await kv.values().set('started', true);
 }
 
 /** option-rules.ts compares `running` with `stored`. */

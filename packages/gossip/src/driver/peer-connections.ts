@@ -20,7 +20,7 @@ export class PeerConnections {
     this.#name = self.name;
     this.#label = self.label;
     this.#joining = joining;
-    transport.connections?.start(this.#idOf(self.name), (at) => joining?.onContact?.(at, 'lost'));
+    transport.connections?.start(this.#idOf(self.name), (at) => joining?.onLost?.(at));
   }
 
   follow(event: MemberEvent): void {
@@ -30,13 +30,9 @@ export class PeerConnections {
     if (name === this.#name) return;
     const isLive = state === 'alive' || state === 'suspect';
     // A suspect whose connection stands is only slow, and a full state would slow it more.
-    if (
-      event.type === 'died' ||
-      (event.type === 'suspected' && this.heardAt(address, name) === undefined)
-    )
-      this.#joining?.onContact?.(address, 'silent');
-    else if (event.type === 'left') this.#joining?.onContact?.(address, 'lost');
-    else if (state === 'alive') this.#joining?.onContact?.(address, 'found');
+    const isSilent = event.type === 'suspected' && this.heardAt(address, name) === undefined;
+    if (isSilent || event.type === 'left' || event.type === 'died')
+      this.#joining?.onLost?.(address);
     if (connections === undefined) return;
     if (!isLive || protocol.pMin !== PERSISTENT_PROTOCOL_MIN) {
       this.#peers.get(name)?.[Symbol.dispose]();

@@ -4,9 +4,6 @@ import type { JoinState } from './state.ts';
 /** Who is at an address. `foreign`: a program that hangs up, such as a member of another cluster. */
 export type Occupant = 'self' | 'member' | 'foreign' | 'refused' | 'silent';
 
-/** News of the member at an address. `lost`: it has left, or its connection has ended. `silent`: it is suspect or dead. */
-export type Contact = 'found' | 'lost' | 'silent';
-
 /** What joining needs of a member, beyond its public interface. */
 export interface JoiningMember {
   readonly address: Address;
@@ -26,7 +23,8 @@ export interface Joining {
   readonly state?: JoinState;
   /** Called before the member listens. */
   attach?(member: JoiningMember): void;
-  onContact?(address: Address, contact: Contact): void;
+  /** The process at this address may have ended. */
+  onLost?(address: Address): void;
   onCompleteAnswer(): void;
   /** The full state of another member has been merged. */
   onState(): void;

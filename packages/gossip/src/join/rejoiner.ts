@@ -4,7 +4,6 @@ import { type Address, formatAddress, parseAddress } from '@ml/transport';
 import type { Member } from '../events.ts';
 import { isLoopbackHost } from './address.ts';
 import type { Joiner, JoinerOptions } from './joiner.ts';
-import type { Contact } from './joining.ts';
 import { SoleSeed } from './sole-seed.ts';
 
 /** The `rejoinMissingIntervalMs` of `joinMemberlist`, `joinKv` and `joinCluster`. */
@@ -59,8 +58,8 @@ export class Rejoiner implements Disposable {
     });
   }
 
-  onContact(address: Address, contact: Contact): void {
-    if (this.#isJoiningMissing) this.#soleSeed.onContact(formatAddress(address), contact);
+  onLost(address: Address): void {
+    if (this.#isJoiningMissing) this.#soleSeed.onLost(formatAddress(address));
   }
 
   /** Call it when the first join has ended. */

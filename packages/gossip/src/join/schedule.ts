@@ -3,7 +3,7 @@ import { type Address, formatAddress } from '@ml/transport';
 import { isAlone, isDefaultPort } from './alone.ts';
 import { FastJoinError } from './errors.ts';
 import { Joiner, type JoinFailure, SLOW_SEED_MS } from './joiner.ts';
-import type { Contact, Joining, JoiningMember, Occupant } from './joining.ts';
+import type { Joining, JoiningMember, Occupant } from './joining.ts';
 import { Rejoiner, type RejoinOptions } from './rejoiner.ts';
 import { REDIAL_MS } from './sole-seed.ts';
 import {
@@ -132,8 +132,8 @@ export class JoinSchedule implements Joining {
     return (this.#hasStarted || this.#isSettled) && this.state.type !== 'unknown';
   }
 
-  onContact(address: Address, contact: Contact): void {
-    this.#rejoiner.onContact(address, contact);
+  onLost(address: Address): void {
+    this.#rejoiner.onLost(address);
   }
 
   onCompleteAnswer(): void {

@@ -3,8 +3,8 @@ import { DialError, formatAddress } from '@ml/transport';
 import { JoinError } from '../errors.ts';
 import type { Member } from '../events.ts';
 import { hostOf, isLoopbackHost } from './address.ts';
+import { isCut } from './busy-seeds.ts';
 import type { JoinerOptions } from './joiner.ts';
-import type { Contact } from './joining.ts';
 
 export const REDIAL_MS = 1000;
 /** For a seed on another machine that stays away. It is below the 15 s that such a seed waits for others. */
@@ -23,13 +23,15 @@ interface SoleSeedOptions extends Pick<JoinerOptions, 'join' | 'runtime'> {
 /** The address of each seed, by the address that a member there would advertise. */
 type SeedsByMember = ReadonlyMap<string, string>;
 
-/** A sole seed that restarts knows nobody, so the members that have lost it dial it until it is back. */
+/**
+ * A sole seed that restarts knows nobody, so the members that have lost it dial it until it answers. Hearing of it by gossip is
+ * not enough: it announces itself in replies to packets for its predecessor, before it has anybody's state.
+ */
 export class SoleSeed {
   readonly #options: SoleSeedOptions;
   readonly #seeds: () => Promise<SeedsByMember>;
   readonly #random: Random;
-  /** By address. A loop of {@link #redial} ends when its token is gone. */
-  readonly #lost = new Map<string, symbol>();
+  readonly #lost = new Set<string>();
 
   constructor(options: SoleSeedOptions, seeds: () => Promise<SeedsByMember>) {
     this.#options = options;
@@ -37,17 +39,13 @@ export class SoleSeed {
     this.#random = options.runtime.random.fork('sole seed');
   }
 
-  onContact(address: string, contact: Contact): void {
-    // A process that has crashed is declared dead long after its successor has joined.
-    if (contact === 'silent' && this.#remaining().some((one) => addressOf(one) === address)) return;
-    if (contact === 'found') this.#lost.delete(address);
-    else if (!this.#lost.has(address)) this.#redial(address).catch((_stopped) => {});
+  onLost(address: string): void {
+    if (!this.#lost.has(address)) this.#redial(address).catch((_stopped) => {});
   }
 
   async #redial(address: string): Promise<void> {
     const { runtime, signal, members } = this.#options;
-    const token = Symbol(address);
-    this.#lost.set(address, token);
+    this.#lost.add(address);
     const lostAt = runtime.clock.now();
     let waitMs = this.#random.int(REDIAL_MS);
     for (let wasted = 0; wasted < MAX_WASTED; ) {
@@ -55,27 +53,28 @@ export class SoleSeed {
       const seeds = await this.#seeds();
       const isLate = runtime.clock.now() - lostAt >= BACKOFF.afterMs;
       const seed = this.#seedToDial(seeds, address);
-      if (seed === undefined || this.#lost.get(address) !== token || (isLate && seed !== address))
-        break;
+      if (seed === undefined || (isLate && seed !== address)) break;
       waitMs =
         isLate && !isLoopbackHost(hostOf(seeds.get(seed) ?? seed)) ? BACKOFF.redialMs : REDIAL_MS;
       const outcome = this.#rank() < DIALLERS ? await this.#join(seed) : 'skipped';
       // A process that has left still answers during its handover.
       const isMember = members().some((member) => addressOf(member) === address);
       if (isMember && (outcome === 'answered' || (outcome === 'skipped' && isLate))) break;
-      wasted += Number(outcome === 'answered' || outcome === 'failed');
+      // A proxy cuts each attempt while the seed behind it is away.
+      wasted += Number(outcome === 'cut' ? isLate : outcome === 'answered' || outcome === 'failed');
     }
-    if (this.#lost.get(address) === token) this.#lost.delete(address);
+    this.#lost.delete(address);
   }
 
-  async #join(address: string): Promise<'answered' | 'absent' | 'failed'> {
+  async #join(address: string): Promise<'answered' | 'absent' | 'cut' | 'failed'> {
     const { join, signal } = this.#options;
     try {
       await join([address], { signal });
       return 'answered';
     } catch (error) {
       const [cause] = error instanceof JoinError ? error.failures : [];
-      return cause instanceof DialError && cause.reason !== 'tls' ? 'absent' : 'failed';
+      if (isCut(cause)) return 'cut';
+      return cause instanceof DialError ? 'absent' : 'failed';
     }
   }
 
@@ -88,8 +87,10 @@ export class SoleSeed {
     const mayBeAdded = (one: string) => hostOf(one) === hostOf(lost) && this.#options.isOwn?.(one);
     if (seeds.has(lost)) return others.every(mayBeAdded) ? lost : undefined;
     // A seed that is no member's address may be forwarded to this one.
-    const [only = ''] = seeds.keys();
-    return seeds.size === 1 && others.length === 0 && !this.#lost.has(only) ? only : undefined;
+    const [[advertised, listed] = ['', '']] = seeds;
+    return seeds.size === 1 && others.length === 0 && !this.#lost.has(advertised)
+      ? listed
+      : undefined;
   }
 
   #remaining(): readonly Member[] {

@@ -46,7 +46,7 @@ async function fleet(size, host = '127.0.0.1', options = {}) {
     return { ...seen };
   };
   const read = (kv) => runtime.settle(kv.values().get('flag'));
-  return { runtime, all, seed: all[0], start, during, read };
+  return { runtime, network, all, seed: all[0], start, during, read };
 }
 
 test.each([
@@ -95,4 +95,14 @@ test('nobody dials the seed when another member leaves', async () => {
   const { runtime, all, during } = await fleet(3);
   await runtime.settle(all[2].shutdown());
   expect((await during(10_000)).dials).toBe(0);
+});
+
+test('a proxy that hangs up while the seed is away does not end the dialling', async () => {
+  const { runtime, network, seed, start, read } = await fleet(2);
+  await runtime.settle(seed.shutdown());
+  const proxy = network.transport({ host: '127.0.0.1', port: PORT });
+  await proxy.listen({ onPacket: () => {}, onStream: (stream) => stream.close() });
+  await runtime.runFor(20_000);
+  await proxy.close();
+  expect(await read(await start(0))).toBe(true);
 });
