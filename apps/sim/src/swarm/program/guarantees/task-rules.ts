@@ -1,13 +1,15 @@
 /** The guarantees of `runPerKey()`, with the times that docs/reference/guarantees.md states. */
 import { errorMessage } from '@ml/runtime';
 import { drainLimitMs } from '../../../world/program/task-order.ts';
-import type { Connectivity } from './connectivity.ts';
+import { type Connectivity, lists } from './connectivity.ts';
 import { failoverMs, JOIN_MS, wrong } from './ring-rules.ts';
 import type { TaskGroup, Worker } from './task-sample.ts';
 import type { Finding, Rule } from './watch.ts';
 
 /** For a task to follow a change of its key's owner or value. @internal */
 export const HANDOVER_MS = 1000;
+/** With `handover`, a silent member delays a move by this much. */
+const SILENCE_MS = 2500;
 /** A task is reported when it has thrown this often in a row, over at least this time. */
 const CRASH_LOOP = { count: 3, ms: 20_000 };
 
@@ -22,7 +24,8 @@ export const TASK_RULES: readonly Rule[] = [
     for (const key of dueKeys(ready, workers)) {
       const count = workers.reduce((sum, { counts }) => sum + (counts.get(key) ?? 0), 0);
       if (count > 1) yield wrong(`${key} had several tasks`, limitMs);
-      else if (lacksTask(key, ready, workers)) yield wrong(`${key} had no task`, limitMs);
+      else if (lacksTask(key, ready, workers))
+        yield wrong(`${key} had no task`, limitMs + consentMs(group, network));
     }
   }),
   taskRule(
@@ -134,6 +137,20 @@ function hasFault({ workers, crashed }: TaskGroup, network: Connectivity): boole
     workers.every((b) => network.areConnected(a.member, b.member)),
   );
   return isFailingOver || !isWhole || !network.isCalm || network.hasSteppedHeartbeats;
+}
+
+/** A member that has closed without leaving stays listed, and is silent. So is one whose connections are being replaced. */
+function consentMs({ workers }: TaskGroup, network: Connectivity): number {
+  const isDelayed = workers.some(
+    ({ member, waiting }) =>
+      waiting.size > 0 &&
+      network.processes.some(
+        (other) =>
+          lists(member, other) &&
+          (other.owner.ending !== undefined || network.isResending(member, other)),
+      ),
+  );
+  return isDelayed ? SILENCE_MS : 0;
 }
 
 /** The keys that all instances were given. With `balance`, one that differs can misplace any other, so then none is due. */
