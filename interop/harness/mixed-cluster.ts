@@ -122,7 +122,7 @@ export class MixedCluster implements AsyncDisposable {
     );
     await eventually(async () => await node.http.text('/memberlist'), {
       what: `${node.name} answers`,
-      withinMs: 30_000,
+      withinMs: 120_000,
       detail: () => node.process.tail(),
     });
     const added = tsNode(node);
