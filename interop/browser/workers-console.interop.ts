@@ -45,10 +45,24 @@ test.each([
   const { page, complaints } = await browser.open();
   await page.goto(`${url}/ui/`);
   await page.getByRole('heading', { name: 'This ring has no instances' }).waitFor();
-  await using _crawlers = await joinRing({ kv, name: 'crawlers' });
+  await using crawlers = await joinRing({ kv, name: 'crawlers' });
   await page.getByRole('heading', { name: '1 instance cannot hold 3 replicas' }).waitFor();
   await using _later = await joinRing({ kv, name: 'archivers' });
   await expect.poll(rings, SOON).toEqual(['crawlers 1/1', 'archivers 1/1']);
+
+  const markup = '<img src=x onerror=alert(1)>';
+  const keys = [markup, ...Array.from({ length: 9999 }, (_, at) => `site-${at}`)];
+  const crawl = (key) => key === markup && Promise.reject(new TypeError(markup));
+  crawlers.runPerKey(keys, crawl, { shareErrorMessages: true, onError: () => undefined });
+  await page.getByRole('heading', { name: /^10.000 tasks on 1 worker, 1 failing$/ }).waitFor();
+  const cells = () => page.locator('tbody tr:first-child td').allTextContents();
+  expect(await cells()).toEqual([markup, 'a', ' failing', expect.stringContaining(markup)]);
+  await page.getByRole('link', { name: 'Next' }).click();
+  await expect.poll(cells, SOON).toContain('site-49');
+  await page.getByLabel('Find a key, worker or state').pressSequentially('site-987');
+  await expect.poll(cells, SOON).toEqual(['site-987', 'a', ' returned', '']);
+  await page.getByRole('link', { name: 'Replicas' }).click();
+  await page.getByRole('heading', { name: '1 instance cannot hold 3 replicas' }).waitFor();
 
   await page.goto(`${url}/ui/values`);
   await page.getByLabel('Key', { exact: true }).fill('sites/docs');

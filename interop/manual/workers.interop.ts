@@ -47,11 +47,11 @@ test("three workers split the sites, follow their changes, and take over a kille
       expect(lines).toContain(`crawling forum, depth ${depth}`);
     });
   };
-  const shows = (text: string) =>
-    soon(text, async () => expect(await terminals.run(`${show} || true`, 0)).toContain(text));
+  const shows = (text: string, command = show) =>
+    soon(text, async () => expect(await terminals.run(`${command} || true`, 0)).toContain(text));
 
   await terminals.start(observe, 0);
-  await shows('3 of 3 instances are healthy');
+  await shows('6 tasks on 3 workers\n');
   await soon('two tasks', async () =>
     expect(await terminals.run(scrape, 0)).toMatch(/state="running".* 2$/m),
   );
@@ -67,8 +67,8 @@ test("three workers split the sites, follow their changes, and take over a kille
   const [victim, ...survivors] = workers;
   victim.signal('SIGKILL');
   await crawlAll(survivors, 5);
-  await shows('2 of 3 instances are healthy');
-  await shows('100.0% have 2 of 3 replicas healthy');
+  await shows('7 tasks on 2 workers, 1 worker unknown');
+  await shows('100.0% have 2 of 3 replicas healthy', 'npx ml-server ring show');
 }, 300_000);
 
 test('the deploy passes in the simulator', async () => {

@@ -4,6 +4,7 @@ import { parseArgs } from 'node:util';
 import { type Browser, type BrowserContextOptions, chromium } from 'playwright-core';
 import type { Scenario } from './script.ts';
 import { simulatedServer } from './serve.ts';
+import { crawlersConsole } from './workers.ts';
 
 /** One picture of the console. */
 interface Picture {
@@ -79,7 +80,11 @@ function pictures(): readonly Picture[] {
 }
 
 /** Takes a picture and returns what the page complained of. */
-async function take(browser: Browser, url: string, picture: Picture): Promise<readonly string[]> {
+async function take(
+  browser: Browser,
+  url: string,
+  picture: Omit<Picture, 'size' | 'scenario'>,
+): Promise<readonly string[]> {
   const { name, path, screen, click } = picture;
   const context = await browser.newContext({ ...SCREENS[screen], reducedMotion: 'reduce' });
   const page = await context.newPage();
@@ -129,6 +134,19 @@ for (const picture of pictures()) {
   const url = await app.listen({ port: 0, host: '127.0.0.1' });
   complaints.push(...(await take(browser, url, picture)));
   await app.close();
+}
+if (names.length === 0 || names.includes('tasks')) {
+  const { url, stop } = await crawlersConsole();
+  // The click waits until the console has found the ring.
+  complaints.push(
+    ...(await take(browser, url, {
+      name: 'tasks',
+      path: '',
+      screen: 'light',
+      click: '7 tasks on 3',
+    })),
+  );
+  await stop();
 }
 await browser.close();
 for (const complaint of complaints) console.error(complaint);

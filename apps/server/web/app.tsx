@@ -1,8 +1,10 @@
 import type { JSX } from 'preact';
 import { useEffect, useMemo } from 'preact/hooks';
 import { clock } from '../src/contract/format.ts';
+import { tasksVerdict } from '../src/contract/task-words.ts';
 import { address } from './address.ts';
 import { live } from './data/live.ts';
+import { tasks } from './data/tasks.ts';
 import { toneOf } from './model/condition.ts';
 import { verdictOf } from './model/verdict.ts';
 import { Header } from './parts/header.tsx';
@@ -11,6 +13,7 @@ import { StatusLine } from './parts/status-line.tsx';
 import { hideTip, Tooltip } from './parts/tooltip.tsx';
 import { ROOT } from './root.ts';
 import { VIEWS, viewOf } from './views/index.ts';
+import { TASK_TONES } from './views/tasks.tsx';
 
 /** The whole page: what is the same everywhere, and the view that the address names. */
 export function App(): JSX.Element {
@@ -61,7 +64,8 @@ function Footer({ self }: { readonly self: string }): JSX.Element {
 function useTitle(title: string): void {
   const now = live.snapshot.value;
   const down = now?.instances.filter((instance) => toneOf(instance) === 'bad').length ?? 0;
-  const tone = now === undefined ? 'move' : verdictOf(now.cluster).tone;
+  const ofTasks = tasks.view.value && TASK_TONES[tasksVerdict(tasks.view.value)];
+  const tone = ofTasks ?? (now === undefined ? 'move' : verdictOf(now.cluster).tone);
   useEffect(() => {
     document.title = `${down > 0 ? `${down} down, ` : ''}${title} · ml-server`;
   }, [title, down]);

@@ -2,6 +2,7 @@ import { render } from 'preact';
 import { followAddress } from './address.ts';
 import { App } from './app.tsx';
 import { follow } from './data/live.ts';
+import { followTasks } from './data/tasks.ts';
 import './style/index.css';
 import { applyTheme } from './theme.ts';
 import { ServicePage } from './views/service.tsx';
@@ -11,5 +12,6 @@ if (document.documentElement.hasAttribute('data-service')) render(<ServicePage /
 else {
   followAddress();
   follow();
+  followTasks();
   render(<App />, document.body);
 }

@@ -19,8 +19,8 @@ export interface ChangePolicy {
   readonly guardsValues?: boolean;
 }
 
-/** The routes whose answers can hold a value of the store. */
-const VALUE_ROUTES = /^\/(api\/v1\/(kv|kv\/\*|kv-events|store\/\*)|memberlist)$/;
+/** The routes whose answers can hold a value of the store, or the key of one. */
+const VALUE_ROUTES = /^\/(api\/v1\/(kv|kv\/\*|kv-events|tasks|store\/\*)|memberlist)$/;
 
 /**
  * Refuses requests that change something unless the policy allows them. That is every request but GET and HEAD, so routes

@@ -5,6 +5,7 @@ import type { OwnersView } from '../../src/contract/schema/owners.ts';
 import { address, goTo, instanceLink, linkTo } from '../address.ts';
 import type { DrawnRing } from '../data/ring-plan.ts';
 import type { Snapshot } from '../data/snapshot.ts';
+import { tasks } from '../data/tasks.ts';
 import { CloseUp } from '../drawings/close-up.tsx';
 import { conditionWord } from '../model/condition.ts';
 import { TOKEN_SPACE } from '../model/tracks.ts';
@@ -47,6 +48,15 @@ export function KeySearch(props: KeySearchProps): JSX.Element {
       <h2>
         <label for="key">Who holds this key?</label>
       </h2>
+      {tasks.view.value !== undefined && (
+        <p class="small mute hint">
+          This finds a key's replicas. Its task may run elsewhere:{' '}
+          <a class="link" href={linkTo('', { task: text || undefined })}>
+            find its worker
+          </a>
+          .
+        </p>
+      )}
       {example !== undefined && hash !== 'block-id' && (
         <input
           class="field mono tenant"

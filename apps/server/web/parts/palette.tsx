@@ -2,6 +2,7 @@ import type { JSX, TargetedKeyboardEvent } from 'preact';
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { goTo, instanceLink, linkTo } from '../address.ts';
 import { live } from '../data/live.ts';
+import { tasks } from '../data/tasks.ts';
 import { conditionWord, toneOf } from '../model/condition.ts';
 import { Icon, type IconName } from './icon.tsx';
 
@@ -108,8 +109,13 @@ function choicesFor(
     href: linkTo('ring', { key: text }),
     icon: 'find',
   };
+  const task = tasks.view.value && {
+    text: `Who runs “${text}”?`,
+    about: 'Tasks',
+    href: linkTo('', { task: text }),
+  };
   const places = views
     .filter(({ title }) => title.toLowerCase().includes(wanted))
     .map(({ path, title }) => ({ text: title, about: '', href: linkTo(path) }));
-  return [...instances, ...(text === '' ? [] : [key]), ...places];
+  return [...instances, ...(text === '' ? [] : [{ ...key, ...task }]), ...places];
 }

@@ -7,6 +7,7 @@ import { kvExport, kvImport } from './kv-transfer.ts';
 import { members } from './members.ts';
 import { ringForget, ringOwner, ringShow } from './ring.ts';
 import { ringPlan } from './ring-plan.ts';
+import { ringTasks } from './ring-tasks.ts';
 import { ringWait } from './ring-wait.ts';
 import { top } from './top.ts';
 import { type ParsedVerb, parseVerb, type Verb, verbHelp } from './verb.ts';
@@ -15,6 +16,7 @@ const verbs: readonly Verb[] = [
   withoutRing(members),
   ringShow,
   ringOwner,
+  ringTasks,
   ringPlan,
   ringWait,
   ringForget,

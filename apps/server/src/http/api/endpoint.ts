@@ -5,6 +5,7 @@ import { ProblemError } from '../../contract/problem.ts';
 import type { ClusterWatch } from '../../watch/cluster-watch.ts';
 import type { HttpContext } from '../context.ts';
 import type { EventFeeds } from './event-feed.ts';
+import type { TaskSurveys } from './task-surveys.ts';
 
 /** The optional parameters for which an empty value is an error. For all others it means the default. */
 export const refusesEmpty: z.core.$ZodRegistry<undefined> = z.registry();
@@ -37,6 +38,7 @@ interface Sources {
   readonly context: HttpContext;
   readonly watch: ClusterWatch;
   readonly feeds: EventFeeds;
+  readonly surveys: TaskSurveys;
 }
 
 /** A request that fits the description. */

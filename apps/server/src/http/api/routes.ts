@@ -5,6 +5,7 @@ import type { Endpoint } from './endpoint.ts';
 import { endpoints } from './endpoints/index.ts';
 import { EventFeeds } from './event-feed.ts';
 import { openApi } from './openapi.ts';
+import { TaskSurveys } from './task-surveys.ts';
 
 declare module 'fastify' {
   interface FastifyContextConfig {
@@ -19,7 +20,7 @@ const MAX_BODY_BYTES = 1024 * 1024;
 /** Everything below `/api/v1` but Pyroscope's own routes. S-44 */
 export function apiRoutes(app: FastifyInstance, context: HttpContext): void {
   const { watch } = context;
-  const sources = { context, watch, feeds: new EventFeeds(watch) };
+  const sources = { context, watch, feeds: new EventFeeds(watch), surveys: new TaskSurveys(watch) };
   const add = (
     scope: FastifyInstance,
     { method, path, readsOnly = false, handle }: Endpoint,

@@ -1,0 +1,62 @@
+import * as z from 'zod';
+import { count, type Described, unixMs } from './common.ts';
+
+/** The most tasks in one answer. */
+export const MAX_TASKS_PER_PAGE = 50_000;
+
+const states = z
+  .record(z.string(), count)
+  .describe(
+    'The number of tasks in each state: waiting, running, failing, returned, stopping or unserved.',
+  );
+
+const taskSchema = z.object({
+  key: z.string(),
+  call: z
+    .string()
+    .describe(
+      'Tells several calls of runPerKey() apart: the name of the handover, or a number. Empty for the first.',
+    ),
+  worker: z.string().describe('The id of its instance.'),
+  state: z.string(),
+  failures: count,
+  lastError: z
+    .string()
+    .describe(
+      'Its name and code, and its message if the worker shares that. Empty if there was none.',
+    ),
+  waitingFor: z
+    .array(z.string())
+    .describe('Up to three members whose consent the task still needs.'),
+  duplicate: z.boolean().describe('Whether the key has a started task on another worker too.'),
+});
+export type TaskView = Described<typeof taskSchema>;
+
+export const tasksSchema = z
+  .object({
+    at: unixMs,
+    hasTasks: z
+      .boolean()
+      .describe('Whether a worker has ever told this node of a call of runPerKey() on the ring.'),
+    states,
+    duplicateKeys: count,
+    unassignedKeys: count
+      .optional()
+      .describe('Keys that no worker lists. Absent while a worker is unknown.'),
+    workers: z.array(
+      z.object({
+        id: z.string(),
+        states: states
+          .optional()
+          .describe('Absent if unknown: the worker did not answer, or is older than 0.7.0.'),
+      }),
+    ),
+    matches: count.describe('The number of tasks that match `search`.'),
+    tasks: z
+      .array(taskSchema)
+      .describe(
+        'One page of those. An exact match comes first, then the tasks that need attention.',
+      ),
+  })
+  .meta({ id: 'Tasks' });
+export type TasksView = Described<typeof tasksSchema>;

@@ -1,0 +1,62 @@
+import { formatAddress } from '@ml/transport';
+import type { TasksView } from '../../contract/schema/tasks.ts';
+import { isMemberOf } from '../../member/member-name.ts';
+import { identityOf } from '../../member/shared-settings.ts';
+import { summarize } from '../../verdicts/task-summary.ts';
+import type { ClusterWatch } from '../../watch/cluster-watch.ts';
+import type { RingWatch } from '../../watch/ring-watch.ts';
+
+/** However many people look, the workers are asked no sooner than this after their last answers. */
+const FRESH_MS = 1000;
+
+interface Survey {
+  readonly view: Promise<TasksView>;
+  freshUntil: number;
+}
+
+/** Asks the workers of a ring for their tasks. It has no timer, so it sends nothing while nobody looks. */
+export class TaskSurveys {
+  readonly #watch: ClusterWatch;
+  readonly #surveys = new WeakMap<RingWatch, Survey>();
+  /** A ring whose workers have all stopped answering must not look like one without tasks. */
+  readonly #withTasks = new WeakSet<RingWatch>();
+
+  constructor(watch: ClusterWatch) {
+    this.#watch = watch;
+  }
+
+  /** All tasks of the ring, as one page. */
+  of(ring: RingWatch): Promise<TasksView> {
+    const { clock } = this.#watch.cluster.kv.runtime;
+    const last = this.#surveys.get(ring);
+    if (last !== undefined && clock.now() < last.freshUntil) return last.view;
+    const view = this.#ask(ring).finally(() => {
+      survey.freshUntil = clock.now() + FRESH_MS;
+    });
+    const survey: Survey = { view, freshUntil: Number.POSITIVE_INFINITY };
+    this.#surveys.set(ring, survey);
+    return view;
+  }
+
+  /** Asks members and not only instances, because a worker that drains has left the ring. */
+  async #ask(ring: RingWatch): Promise<TasksView> {
+    const { memberlist, taskChannel, runtime } = this.#watch.cluster.kv;
+    const members = memberlist?.members() ?? [];
+    const answers = await Promise.all(
+      // ml-server runs no tasks, so one that is down need not delay the answer.
+      members.map(async (one) => (identityOf(one) ? [] : await taskChannel.list(one, ring.key))),
+    );
+    const reports = answers.flatMap((answer) => answer ?? []);
+    if (reports.length > 0) this.#withTasks.add(ring);
+    const answered = members.filter((_, index) => answers[index] !== undefined);
+    const at = runtime.clock.unixMs();
+    this.#watch.see(ring.key);
+    const instances = ring.now(at).inspection.instances.map(({ id, addr }) => ({
+      id,
+      hasAnswered: answered.some(
+        ({ name, address }) => isMemberOf(name, id) || formatAddress(address) === addr,
+      ),
+    }));
+    return { at, hasTasks: this.#withTasks.has(ring), ...summarize(reports, instances) };
+  }
+}

@@ -1,0 +1,83 @@
+import type { TaskReport } from '@ml/kv/wire';
+import { groupBy } from '../contract/group-by.ts';
+import type { TasksView, TaskView } from '../contract/schema/tasks.ts';
+import { compareNames } from './plan/names.ts';
+
+const NOT_STARTED = ['waiting', 'unserved'];
+/** The states that need attention, the least urgent first. */
+const URGENCY = ['stopping', 'waiting', 'unserved', 'failing'];
+
+/** Joins the workers' reports. An instance that has none and has not answered is unknown. */
+export function summarize(
+  reports: readonly TaskReport[],
+  instances: readonly { readonly id: string; readonly hasAnswered: boolean }[],
+): Omit<TasksView, 'at' | 'hasTasks'> {
+  const calls = [...groupBy(reports, ({ call }) => call).values()].map(summarizeCall);
+  const urgency = ({ duplicate, state }: TaskView): number =>
+    duplicate ? URGENCY.length : URGENCY.indexOf(state);
+  const tasks = calls
+    .flatMap((call) => call.tasks)
+    .sort(
+      (a, b) =>
+        urgency(b) - urgency(a) || compareNames(a.key, b.key) || compareNames(a.worker, b.worker),
+    );
+  const byWorker = groupBy(tasks, ({ worker }) => worker);
+  const known = new Set([
+    ...reports.map(({ instance }) => instance),
+    ...instances.flatMap(({ id, hasAnswered }) => (hasAnswered ? [id] : [])),
+  ]);
+  const workers = [...new Set([...known, ...instances.map(({ id }) => id)])]
+    .sort(compareNames)
+    .map((id) => ({ id, states: known.has(id) ? statesOf(byWorker.get(id) ?? []) : undefined }));
+  const total = (field: 'duplicateKeys' | 'unassignedKeys'): number =>
+    calls.reduce((sum, call) => sum + call[field], 0);
+  return {
+    states: statesOf(tasks),
+    duplicateKeys: total('duplicateKeys'),
+    unassignedKeys: workers.length === known.size ? total('unassignedKeys') : undefined,
+    workers,
+    matches: tasks.length,
+    tasks,
+  };
+}
+
+/** The tasks whose key contains `search`, or whose worker or state it names. */
+export function pageOf(
+  view: TasksView,
+  {
+    search,
+    offset,
+    limit,
+  }: { readonly search: string; readonly offset: number; readonly limit: number },
+): TasksView {
+  const found = view.tasks
+    .filter(
+      ({ key, worker, state }) => key.includes(search) || worker === search || state === search,
+    )
+    .sort((a, b) => Number(b.key === search) - Number(a.key === search));
+  return { ...view, matches: found.length, tasks: found.slice(offset, offset + limit) };
+}
+
+function summarizeCall(reports: readonly TaskReport[]): {
+  readonly tasks: readonly TaskView[];
+  readonly duplicateKeys: number;
+  readonly unassignedKeys: number;
+} {
+  const all = reports.flatMap(({ instance, call, tasks }) =>
+    tasks.map((task) => ({ call, worker: instance, ...task })),
+  );
+  const byKey = groupBy(all, ({ key }) => key);
+  const duplicates = new Set<string>();
+  for (const [key, tasks] of byKey)
+    if (tasks.filter(({ state }) => !NOT_STARTED.includes(state)).length > 1) duplicates.add(key);
+  return {
+    tasks: all.map((task) => ({ duplicate: duplicates.has(task.key), ...task })),
+    duplicateKeys: duplicates.size,
+    unassignedKeys: Math.max(0, ...reports.map(({ keyCount }) => keyCount - byKey.size)),
+  };
+}
+
+function statesOf(tasks: readonly TaskView[]): TasksView['states'] {
+  const groups = groupBy(tasks, ({ state }) => state);
+  return Object.fromEntries(Array.from(groups, ([state, { length }]) => [state, length]));
+}

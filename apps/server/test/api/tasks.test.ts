@@ -1,0 +1,117 @@
+import { createMemberlistKv } from '@ml/kv';
+import { joinRing } from '@ml/ring';
+import { expect, test, vi } from 'vitest';
+import { ringTasks } from '../../src/cli/verbs/ring-tasks.ts';
+import { tasksSchema } from '../../src/contract/schema/tasks.ts';
+import { tasksHeadline } from '../../src/contract/task-words.ts';
+import { SimCluster } from '../support/cluster.ts';
+import { host, pagesOf } from '../support/pages.ts';
+
+const KEYS = Array.from({ length: 24 }, (_, at) => `key-${at}`);
+const forever = () => new Promise(() => {});
+
+/** An observer, and the workers a, b and c. */
+async function fleet(run) {
+  const cluster = new SimCluster();
+  const { runtime, network } = cluster;
+  const observer = cluster.add('console', { config: { ring: { mode: 'observer' } } });
+  const starting = observer.start();
+  await runtime.runFor(100);
+  const workers = [];
+  for (const name of 'abc') {
+    const ip = `10.0.1.${workers.length + 1}`;
+    const transport = network.transport({ host: ip, port: 7946 });
+    const dns = { resolve: async () => ({ addresses: [], failures: [], notFound: [] }) };
+    const wiring = { runtime: runtime.node(name), transport, dns, resolveHost: async () => [] };
+    const kv = await runtime.settle(
+      createMemberlistKv({ name, join: [`${observer.ip}:7946`], codecs: [], ...wiring }),
+    );
+    workers.push({
+      name,
+      kv,
+      ip,
+      ring: await runtime.settle(joinRing({ kv, name: 'w', key: 'w' })),
+    });
+  }
+  await runtime.settle(starting);
+  await runtime.runFor(1000);
+  for (const worker of workers) worker.tasks = run(worker);
+  const app = pagesOf(observer, cluster);
+  await app.ready();
+  const request = (query) =>
+    app.inject({ url: '/api/v1/tasks', query: { ...query, ring: 'w' }, headers: { host } });
+  const ask = async (query = {}) => {
+    await runtime.runFor(1100);
+    return tasksSchema.parse((await runtime.settle(request(query).then())).json());
+  };
+  const command = async (search = '') => {
+    const write = vi.fn();
+    const api = { get: (_, query) => ask(query) };
+    const code = await ringTasks.run({ api, terminal: { write }, args: [search], options: {} });
+    return { code, text: write.mock.calls[0][0] };
+  };
+  return { runtime, network, observer, workers, request, ask, command };
+}
+
+test('names the worker that runs each key, and leads with what fails', async () => {
+  const task = (key) => (key === 'key-7' ? new URL('password') : forever());
+  const { ask, workers, command } = await fleet(({ ring }) =>
+    ring.runPerKey(KEYS, task, { balance: true }),
+  );
+  const view = await ask();
+  expect(tasksHeadline(view)).toBe('24 tasks on 3 workers, 1 failing');
+  expect(view.tasks[0]).toMatchObject({ key: 'key-7', lastError: 'TypeError ERR_INVALID_URL' });
+  for (const { key, worker } of view.tasks) expect(worker).toBe(workers[0].tasks.owner(key).id);
+  const page = await ask({ search: 'key-2', offset: '1', limit: '2' });
+  expect(page).toMatchObject({ matches: 5, tasks: [{ key: 'key-20' }, { key: 'key-21' }] });
+  expect(await command('failing')).toEqual({
+    code: 3,
+    text: expect.stringMatching(/\nkey-7 +\w +failing +TypeError.*\n$/),
+  });
+});
+
+test.each([
+  [undefined, (n) => `workers, ${n} stopping, ${n} keys with two tasks`],
+  [{}, (n) => `workers, ${n} waiting, ${n} stopping`],
+])('shows a worker that drains after leaving (handover: %j)', async (handover, headline) => {
+  const { ask, workers } = await fleet(({ ring }) => ring.runPerKey(KEYS, forever, { handover }));
+  await ask();
+  const { length } = workers[0].tasks.owned;
+  void workers[0].ring.leave();
+  expect(tasksHeadline(await ask())).toBe(`${24 + length} tasks on 3 ${headline(length)}`);
+});
+
+test('two calls with the same keys are no duplicates, and keys that nobody runs are counted', async () => {
+  const { ask } = await fleet(({ name, ring }) => {
+    for (const _ of name === 'a' ? [] : [1, 2]) ring.runPerKey(KEYS, forever, { balance: true });
+  });
+  expect(tasksHeadline(await ask())).toBe('32 tasks on 3 workers, 16 keys without a task');
+});
+
+test('a silent worker is unknown, and so is a ring of them', async () => {
+  const { ask, command, network, workers } = await fleet(({ ring }) =>
+    ring.runPerKey(KEYS, forever, { balance: true }),
+  );
+  network.pause(workers[0].ip);
+  expect(await command()).toEqual({
+    code: 4,
+    text: expect.stringMatching(/^16 tasks on 2 workers, 1 worker unknown\n/),
+  });
+  for (const { ip } of workers) network.pause(ip);
+  const view = await ask();
+  expect([view.hasTasks, tasksHeadline(view)]).toEqual([true, 'No worker answers']);
+});
+
+test('asks the workers only for a request, and once for several', async () => {
+  const { runtime, observer, request } = await fleet(({ ring }) => ring.runPerKey(KEYS, forever));
+  const list = vi.spyOn(observer.kv.taskChannel, 'list');
+  await runtime.settle(Promise.all([request({}), request({ search: 'a' })]));
+  await runtime.runFor(10_000);
+  expect(list).toHaveBeenCalledTimes(3);
+});
+
+test('a key cannot send control characters to the terminal', async () => {
+  const { command } = await fleet(({ ring }) => ring.runPerKey(['red\u001b[31m'], forever));
+  const { code, text } = await command();
+  expect([code, text.includes('red'), text.includes('\u001b')]).toEqual([0, true, false]);
+});
