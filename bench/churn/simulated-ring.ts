@@ -47,9 +47,14 @@ export class SimulatedRing {
   #started = 0;
   #tally = { memberMs: 0, unhealthyMs: 0 };
 
-  constructor(packages: Packages, mode: 'tcp' | 'udp' = 'tcp') {
+  constructor(packages: Packages, mode: 'tcp' | 'datagram' = 'tcp') {
     this.#packages = packages;
-    this.#network = new SimNetwork({ runtime: this.#time, mode, link: { latencyMs: [0.5, 2] } });
+    this.#network = new SimNetwork({
+      runtime: this.#time,
+      mode,
+      link: { latencyMs: [0.5, 2] },
+      ...(mode === 'datagram' && { maxPacketBytes: 1400 }),
+    });
   }
 
   async form(size: number): Promise<void> {

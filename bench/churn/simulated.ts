@@ -1,6 +1,6 @@
 /**
  * The traffic of a ring of 50 through deploys and faults, beside 0.6.0: `npx tsx bench/churn/simulated.ts`. `--large` runs 200,
- * which takes far longer. Time is virtual, so the machine need not be idle.
+ * which takes far longer unless `--alone` leaves out 0.6.0. Time is virtual, so the machine need not be idle.
  */
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
@@ -14,7 +14,8 @@ import {
   SimulatedRing,
 } from './simulated-ring.ts';
 
-const { large } = parseArgs({ options: { large: { type: 'boolean' } } }).values;
+const options = { large: { type: 'boolean' }, alone: { type: 'boolean' } } as const;
+const { large, alone } = parseArgs({ options }).values;
 const SIZE = sized(large ? 200 : 50, 4);
 const current = await packagesOf(fileURLToPath(new URL('../..', import.meta.url)));
 const released = await packagesOf(await builtRelease(FIRST_VECTOR_RELEASE));
@@ -82,7 +83,7 @@ async function play(
   label: string,
   packages: Packages,
   episodes: readonly Episode[],
-  mode?: 'udp',
+  mode?: 'datagram',
 ): Promise<Figure[]> {
   const ring = new SimulatedRing(packages, mode);
   await ring.form(SIZE);
@@ -93,7 +94,9 @@ async function play(
     const cost = await ring.measure(run);
     unhealthyS += cost.unhealthyS;
     figures.push({ what: label + what, unit: 'kB/s', value: cost.kB, ...target(atMost) });
-    console.error(`${label}${what}: ${cost.kB.toFixed(1)} kB/s`);
+    console.error(
+      `${label}${what}: ${cost.kB.toFixed(1)} kB/s, unhealthy for ${cost.unhealthyS} s`,
+    );
   }
   const what = `${label}time for which a running instance was taken for unhealthy`;
   return [...figures, { what, unit: 's', value: unhealthyS, ...target(0) }];
@@ -106,7 +109,7 @@ writeFigures(
   large ? 'churn-simulated-large' : 'churn-simulated',
   {
     title: `A ring of ${SIZE} through deploys and faults, simulated`,
-    command: `npx tsx bench/churn/simulated.ts${large ? ' --large' : ''}`,
+    command: ['npx tsx bench/churn/simulated.ts', ...process.argv.slice(2)].join(' '),
     notes: [
       'What each member sends, with the default options of `joinRing()`, three seed addresses and one random seed.',
       `Traffic includes an assumed ${PACKET_OVERHEAD_BYTES} bytes of headers for each packet.`,
@@ -114,7 +117,7 @@ writeFigures(
   },
   [
     ...(await play('', current, large ? compared : [...compared, OLD_CONSOLE])),
-    ...(large ? await play('over UDP: ', current, overUdp, 'udp') : []),
-    ...(await play('0.6.0: ', released, compared)),
+    ...(large ? await play('in datagrams of 1,400 bytes: ', current, overUdp, 'datagram') : []),
+    ...(alone ? [] : await play('0.6.0: ', released, compared)),
   ],
 );

@@ -4,14 +4,13 @@ import { type JoinedRing, joinRing, Reporting, ringCodec } from '@ml/ring';
 import { VirtualRuntime } from '@ml/runtime/virtual';
 import { SimNetwork } from '@ml/transport/sim';
 import { memoryMiB } from '../../interop/harness/process-usage.ts';
+import { PACKET_OVERHEAD_BYTES } from '../churn/simulated-ring.ts';
 import { sized } from '../lib/quick.ts';
 import { writeFigures } from '../lib/report.ts';
 
 const SIZE = sized(200, 4);
 const IDLE_S = sized(600, 10);
 const SAMPLE_MS = 500;
-/** A packet on a persistent connection, the answer to its ping and an ACK, each with TCP and IP headers. */
-const PACKET_OVERHEAD_BYTES = 200;
 
 const time = new VirtualRuntime({ seed: 1 });
 const network = new SimNetwork({ runtime: time, mode: 'tcp', link: { latencyMs: [0.5, 2] } });

@@ -83,11 +83,14 @@ describe('an idle ring, K-81', () => {
     expect(ageMs).toBeLessThan(7000);
   });
 
-  test('stays healthy over UDP that loses a tenth of its packets', async () => {
-    const { grow, measure } = vectorCluster(1, { mode: 'udp', link: { loss: 0.1 } });
-    await grow(6);
-    expect((await measure(120_000)).ageMs).toBeLessThan(TIMEOUT_MS);
-  });
+  test.each([2000, 5000])(
+    'stays healthy over UDP that loses a tenth of its packets, with a period of %i ms',
+    async (heartbeatPeriodMs) => {
+      const { grow, measure } = vectorCluster(1, { mode: 'datagram', link: { loss: 0.1 } });
+      await grow(6, { ring: { config: { heartbeatPeriodMs } } });
+      expect((await measure(120_000)).ageMs).toBeLessThan(TIMEOUT_MS);
+    },
+  );
 
   test('sends any other change at once', async () => {
     const { grow, all, runtime } = vectorCluster();
@@ -174,7 +177,7 @@ describe('vectors carry heartbeats', () => {
   });
 
   test('in several packets, each of which gets only its own part of the answer', async () => {
-    const { grow, measure } = vectorCluster(1, { mode: 'udp', link: { loss: 0.05 } });
+    const { grow, measure } = vectorCluster(1, { mode: 'datagram', link: { loss: 0.05 } });
     // The label leaves room for fewer than ten heartbeats.
     await grow(20, { store: { gossip: { maxPacketBytes: 512, label: 'x'.repeat(240) } } });
     const { ageMs, bytesPerS } = await measure(20_000);
