@@ -27,8 +27,12 @@ describe('a deploy', () => {
     ['the defaults', {}, 500],
     ['balance', { balance: true }, 500],
     ['tasks that end at once', { drainMs: 0 }, 500],
-    ['checkpoints larger than a packet', { link: { mode: 'udp' }, padding: 'x'.repeat(3000) }, 500],
-    ['10 % packet loss', { link: { mode: 'udp', loss: 0.1 } }, 1500],
+    [
+      'checkpoints larger than a packet',
+      { link: { mode: 'datagram' }, padding: 'x'.repeat(3000) },
+      500,
+    ],
+    ['10 % packet loss', { link: { mode: 'datagram', loss: 0.1 } }, 1500],
   ])('keeps the order with %s', async (_, options, limitMs) => {
     const { faults, gaps } = await deploy(options);
     expect(faults).toEqual([]);

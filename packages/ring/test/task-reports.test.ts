@@ -13,20 +13,23 @@ async function watched(link) {
   return { ...world, ...worker, list };
 }
 
-test.each([{}, { mode: 'udp', loss: 0.1 }])('lists all pages of all calls (%j)', async (link) => {
-  const { ring, list } = await watched(link);
-  const keys = Array.from({ length: 1200 }, (_, at) => `key-${at}`);
-  const first = ring.runPerKey(keys, () => undefined);
-  ring.runPerKey([], vi.fn());
-  ring.runPerKey([], vi.fn(), { handover: { name: 'orders' } });
-  const reports = await list();
-  expect(reports.map(({ call }) => call)).toEqual(['', '#2', 'orders']);
-  expect(reports[0]).toMatchObject({ instance: 'i1', keyCount: 1200 });
-  expect(reports[0].tasks.map(({ key }) => key)).toEqual(keys);
-  expect(await list('another ring')).toEqual([]);
-  void first.close();
-  expect(await list()).toHaveLength(2);
-});
+test.each([{}, { mode: 'datagram', loss: 0.1 }])(
+  'lists all pages of all calls (%j)',
+  async (link) => {
+    const { ring, list } = await watched(link);
+    const keys = Array.from({ length: 1200 }, (_, at) => `key-${at}`);
+    const first = ring.runPerKey(keys, () => undefined);
+    ring.runPerKey([], vi.fn());
+    ring.runPerKey([], vi.fn(), { handover: { name: 'orders' } });
+    const reports = await list();
+    expect(reports.map(({ call }) => call)).toEqual(['', '#2', 'orders']);
+    expect(reports[0]).toMatchObject({ instance: 'i1', keyCount: 1200 });
+    expect(reports[0].tasks.map(({ key }) => key)).toEqual(keys);
+    expect(await list('another ring')).toEqual([]);
+    void first.close();
+    expect(await list()).toHaveLength(2);
+  },
+);
 
 const refused = Object.assign(new TypeError('password=hunter2'), { code: 'EAUTH' });
 

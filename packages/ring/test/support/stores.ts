@@ -14,7 +14,12 @@ export const ownerIds = (one) => [...new Set(owners(one))].sort((a, b) => a.loca
 export function cluster(seed = 1, { mode = 'tcp', ...link } = {}) {
   const log = recordingLogger();
   const runtime = new VirtualRuntime({ seed, log });
-  const network = new SimNetwork({ runtime, mode, link: { latencyMs: [0.5, 2], ...link } });
+  const network = new SimNetwork({
+    runtime,
+    mode,
+    ...(mode === 'datagram' && { maxPacketBytes: 1400 }),
+    link: { latencyMs: [0.5, 2], ...link },
+  });
   /** The answer for every name: addresses, or an error. */
   const dns = { answer: [] };
   /** Hosts that receive no packet, although streams work. */
