@@ -30,8 +30,9 @@ export interface Outcome {
 const TOLERANCE_MS = { early: 2000, late: 10_000 };
 /** Between the starts of two cells, so that their processes do not all load at once. */
 const STAGGER_MS = 2000;
-/** They are true in every set-up here: no member has a secret or a values file, and a busy machine can make any start slow. */
-const COMMON_WARNINGS = /anybody who|are lost: a values file|values wait|not ready yet/;
+/** They are true in every set-up here: no member has a secret or a values file, and a busy machine can slow any member. */
+const COMMON_WARNINGS =
+  /anybody who|are lost: a values file|values wait|not ready yet|its event loop/;
 const UNSHARE = 'unshare --net --mount --uts --pid --fork --kill-child --mount-proc'.split(' ');
 
 /** Builds the programs, from the working tree or for a released commit. The result runs one cell. */
