@@ -148,7 +148,7 @@ function doubtAction({ snapshot, product }: Situation, part: PartView): Action {
   if (part.check === CHECKS.unready)
     return { text: part.check ?? '', command: podCommand(snapshot.watch, 'log', ids), ids };
   return {
-    text: "Ask /ready from a client's machine. If it answers there, only this observer is blocked: let it through the firewall. If not, open that port to all.",
+    text: "Ask /ready from a client's machine. If it answers there, only this observer is blocked: let it through the firewall. If not, let the clients through too.",
     command: podCommand(snapshot.watch, 'port', ids),
     ids,
   };

@@ -59,7 +59,7 @@ export function misaddressedIn(rings: readonly ClusterSnapshot[]): ProductView['
 }
 
 function addressFinding(
-  { watch, ring, members }: ClusterSnapshot,
+  { watch, ring, members, everyone }: ClusterSnapshot,
   { id, addr }: InstanceDesc,
 ): Finding | undefined {
   if (!isDialled(ring.rules)) return undefined;
@@ -68,10 +68,15 @@ function addressFinding(
     return { id, evidence: 'malformed', trouble };
   }
   const failure = watch.ringHosts?.failureAt(addr);
+  if (failure === undefined) return undefined;
   const found = members.get(id);
   // If it answers nowhere, the address is not to blame.
-  if (failure === undefined || typeof found?.probe?.answer !== 'number') return undefined;
-  const trouble = `answers at ${found.member.address.host}, but not at its ring address ${addr} (${failure})`;
+  const candidates = found === undefined ? everyone : [found];
+  if (!candidates.some(({ probe }) => typeof probe?.answer === 'number')) return undefined;
+  const lead = found
+    ? `answers at ${found.member.address.host}, but not`
+    : 'sends heartbeats, but does not answer';
+  const trouble = `${lead} at its ring address ${addr} (${failure})`;
   return { id, evidence: 'misplaced', trouble };
 }
 

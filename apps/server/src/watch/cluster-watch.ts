@@ -220,7 +220,7 @@ export class ClusterWatch implements MemberObserver {
   async probe(): Promise<void> {
     this.#nextProbeMs = this.cluster.kv.runtime.clock.now() + PROBE_MS;
     const ports = () => httpPorts(this.knowledge, this.rings);
-    void this.ringHosts?.probe(this.rings, this.cluster.members(), ports);
+    void this.ringHosts?.probe(this.rings, this.cluster.members(), ports, this.#now());
     await Promise.all(this.#pods.map((pods) => pods.probe()));
     if (this.#pods.length > 0) this.#serviceProbes++;
   }

@@ -1,10 +1,11 @@
 import { isLoopbackHost } from '@ml/gossip/join';
+import type { InstanceDesc } from '@ml/ring';
 import { withoutSuffix } from '../member/member-name.ts';
 import { isProducts } from '../member/shared-settings.ts';
 import type { HttpEndpoint } from '../products/product.ts';
 import { type PortOf, ringAddress } from './http-ports.ts';
 import type { Member } from './member-snapshots.ts';
-import { type Answer, type AskReady, isFromProduct, readyUrl } from './ready-probe.ts';
+import { type Answer, type AskReady, isFromProduct, PROBE_MS, readyUrl } from './ready-probe.ts';
 import type { RingRules } from './ring-rules.ts';
 import type { RingWatch } from './ring-watch.ts';
 
@@ -44,22 +45,25 @@ export class RingHosts {
     rings: readonly RingWatch[],
     members: readonly Member[],
     ports: () => PortOf,
+    unixMs: number,
   ): Promise<void> {
     if (this.#isAsking) return;
     const hosts = new Map<string, string>();
     for (const { name, address } of members.filter(isProducts))
       hosts.set(name, address.host).set(withoutSuffix(name), address.host);
-    const isOneMachine = new Set(hosts.values()).size === 1;
+    const all = new Set(hosts.values());
+    const isRemote = ![...all].every(isLoopbackHost);
     const asked = new Map<string, Promise<Answer | undefined> | Answer | undefined>();
     let portOf: PortOf | undefined;
     const dialled = rings.filter(({ rules }) => isDialled(rules));
-    for (const { id, addr } of dialled.flatMap(({ stored }) => stored.instances)) {
+    for (const { id, addr } of dialled.flatMap((ring) => beatingIn(ring, unixMs))) {
       const [host, own] = [ringAddress(addr)?.host, hosts.get(id)];
-      if (!host || !own || host === own || asked.has(addr) || asked.size >= MAX_ADDRESSES) continue;
+      if (!host || asked.has(addr) || asked.size >= MAX_ADDRESSES) continue;
+      // An instance need not have the name of its member.
+      if (all.size === 0 || (own === undefined ? all.has(host) : own === host)) continue;
       portOf ??= ports();
       // Here, loopback is another machine than there. It is a good address if all processes share theirs.
-      if (isLoopbackHost(host) && !isLoopbackHost(own))
-        asked.set(addr, isOneMachine ? undefined : LOOPBACK);
+      if (isRemote && isLoopbackHost(host)) asked.set(addr, all.size === 1 ? undefined : LOOPBACK);
       else asked.set(addr, this.#ask(readyUrl(this.#http, host, portOf(id, host))));
     }
     this.#isAsking = true;
@@ -75,4 +79,12 @@ export class RingHosts {
     const { answer } = await this.#askReady(url);
     return isFromProduct(answer) ? undefined : answer;
   }
+}
+
+/** The address of an instance that has stopped may be another program's by now. */
+function beatingIn(ring: RingWatch, unixMs: number): readonly InstanceDesc[] {
+  return ring.stored.instances.filter((instance) => {
+    const { ms, sawHeartbeat } = ring.silenceOf(instance, unixMs);
+    return sawHeartbeat && ms <= 2 * ring.rules.periodMs.value + PROBE_MS;
+  });
 }

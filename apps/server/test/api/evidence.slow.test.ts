@@ -1,4 +1,5 @@
 import { readFileSync } from 'node:fs';
+import { InstanceDesc } from '@ml/ring/model';
 import { describe, expect, test } from 'vitest';
 import { readConfig, readFlags } from '../../src/cli/read-config.ts';
 import { EFFECTS } from '../../src/verdicts/evidence.ts';
@@ -228,6 +229,15 @@ test.each(['127.0.0.1:4040', '10.9.0.1:4040'])(
     expect(await history(cluster)).toBe('work');
   },
 );
+
+test('a wrong IP is found even if the instance has another name than its member', async () => {
+  await using cluster = await singles(2, { factor: 1 });
+  const process = cluster.process('pyroscope-0');
+  const entry = InstanceDesc.of({ id: 'renamed', state: 'ACTIVE' });
+  Object.assign(process, { entry, addr: '10.1.0.77:4040' });
+  await cluster.runFor(20_000);
+  expect((await cluster.view()).product.misaddressed).toMatchObject([{ id: 'renamed' }]);
+});
 
 test('--skip-ready opens the gate while no pod behind a Service is ready', async () => {
   await using cluster = await singles(3, { flags: SERVICE, first: { answer: 503 } });

@@ -24,14 +24,14 @@ export function VerdictStrip({
         const end = period.to ?? Math.max(to, start);
         if (end < from) return null;
         const because = period.causes.length > 0 ? `, because ${reasonsOf(period.causes)}` : '';
-        const words = `${title} ${WORDS[period.state]} for ${duration(end - period.from)} from ${clock(period.from)} UTC${because}`;
+        const words = `${title} ${WORDS[period.state]} for ${duration(end - period.from)} from ${clock(period.from)} UTC`;
         return (
           <li
             key={period.from}
             data-state={period.state}
             style={{ left: percent(start - from), width: percent(end - start) }}
           >
-            <a href={linkTo('journal', { t: period.from })} title={words}>
+            <a href={linkTo('journal', { t: period.from })} title={words + because}>
               <span class="unseen">{words}</span>
             </a>
           </li>
