@@ -8,7 +8,7 @@ const MAX_SILENT_ROUNDS = 8;
 const MAX_ASKERS = 16;
 
 /** Why a task starts without a member's consent: the member has gone, is silent, or holds the key beyond the timeout. */
-export type PassOverReason = 'gone' | 'silent' | 'timeout';
+type PassOverReason = 'gone' | 'silent' | 'timeout';
 
 export interface HoldRequest {
   /** Names the task in the whole cluster. */

@@ -6,7 +6,7 @@ import { append, markedWriter } from '../sync/messages.ts';
 export const REPORT_FIELD = 15;
 
 /** A task, as its worker reports it. Its texts come from another process: escape them. */
-export interface ReportedTask {
+interface ReportedTask {
   readonly key: string;
   /** As in `tasks.list()`. A later release may add states. */
   readonly state: string;
