@@ -211,7 +211,7 @@ export class Connectivity {
   }
 }
 
-/** Whether the viewer takes the other for alive or suspect. @internal */
+/** Whether the viewer takes the other for alive or suspect. */
 export function lists(viewer: Observed, { joins }: Observed): boolean {
   return joins.memberlist !== undefined && viewer.members.has(joins.memberlist.self.name);
 }
