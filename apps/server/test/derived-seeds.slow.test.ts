@@ -102,3 +102,59 @@ test('an explicit -memberlist.join joins all its addresses', async () => {
   await observe([A, B], `-memberlist.join=${A},${B}`);
   expect(await views(a)).toEqual(['a b observer']);
 });
+
+test.each([3000, 120_000])(
+  'installations that swap their IPs in a restart of %i ms stay apart',
+  async (downMs) => {
+    const { sim, start, observe, crash, views } = installations();
+    const name = (a, b) => {
+      sim.zone.setAddresses('a.test', [a]);
+      sim.zone.setAddresses('b.test', [b]);
+    };
+    const both = [await start('a', A), await start('b', B)];
+    name(A, B);
+    await observe(['a.test', 'b.test']);
+    for (const one of both) await crash(one);
+    await sim.runtime.runFor(downMs);
+    name(B, A);
+    expect(await views(await start('a2', B), await start('b2', A))).toEqual(['a2 observer', 'b2']);
+  },
+);
+
+test('a lost machine among the URLs does not keep it from joining', async () => {
+  const { sim, start, observe } = installations();
+  const [a] = [await start('a', A), await start('b', B)];
+  sim.network.partition(['10.0.0.1'], [B]);
+  await observe([A, B]);
+  expect(a.members()).toHaveLength(2);
+});
+
+test('a host that joins the cluster later is no outsider', async () => {
+  const { start, observe, crash, views } = installations();
+  const a = await start('a', A);
+  const { watch } = await observe([A, B]);
+  const b = await start('b', B, [A]);
+  expect(await views(b)).toEqual(['a b observer']);
+  await crash(a);
+  expect([await views(b), watch.outsiders]).toEqual([['b observer'], []]);
+});
+
+test('after a crash, it returns to the cluster that still gossips to its address', async () => {
+  const { start, observe, crash, views } = installations();
+  const [a, b] = [await start('a', A), await start('b', B)];
+  await crash(await start('observer', '10.0.0.1', [B]));
+  await observe([A, B]);
+  expect(await views(a, b)).toEqual(['a', 'b observer']);
+});
+
+test('it follows a name through a rolling restart onto new IPs', async () => {
+  const { sim, start, observe, crash, views } = installations();
+  const old = await start('a', A);
+  sim.zone.setAddresses('a.test', [A]);
+  await observe(['a.test']);
+  const next = await start('a2', B);
+  sim.zone.setAddresses('a.test', [A, B]);
+  await crash(old);
+  sim.zone.setAddresses('a.test', [B]);
+  expect(await views(next)).toEqual(['a2 observer']);
+});

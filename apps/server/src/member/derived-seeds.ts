@@ -1,5 +1,5 @@
 import type { Member } from '@ml/gossip';
-import { NODE_STATE } from '@ml/gossip/wire';
+import { NODE_STATE, type PushPullRecord } from '@ml/gossip/wire';
 import type { MemberlistKv } from '@ml/kv';
 import { BoundedMap, timeoutSignal } from '@ml/runtime';
 import {
@@ -19,6 +19,13 @@ const MAX_ASKED = 8;
 /** Members whose addresses are remembered. */
 const MAX_SEEN = 2000;
 
+/** An address of a seed at which the product answers. */
+interface Entrance {
+  readonly seed: string;
+  readonly address: string;
+  readonly knowsThisNode: boolean;
+}
+
 /**
  * Keeps an observer in one cluster if its seeds are only the hosts of `-product.config`. These may be separate
  * installations, and one push/pull with each merges them for good. Every kind of join dials, so that is where it is stopped.
@@ -30,6 +37,8 @@ export class DerivedSeeds {
   /** The seeds that were seen in the cluster. */
   readonly #inside = new Set<string>();
   readonly #outside = new Set<string>();
+  /** Where only the outside seeds lead now. After a restart, that can be the former address of a member. */
+  #foreign: ReadonlySet<string> = new Set();
   /** The address of each member, by name. Undefined once the cluster was found anew, as it may not be part of that. */
   readonly #seen = new BoundedMap<string, string | undefined>(MAX_SEEN);
   readonly #failures = new BoundedMap<string, DialError>(MAX_SEEN);
@@ -50,13 +59,17 @@ export class DerivedSeeds {
     return [...this.#outside];
   }
 
-  /** The transport, but it opens streams to one cluster only. */
+  /** The transport, but it talks to one cluster only. */
   guarded(): Transport {
-    const dial: Transport['dial'] = async (to, options) =>
-      await this.#transport.dial(await this.#route(to), options);
+    const guards: Pick<Transport, 'dial' | 'sendPacket'> = {
+      dial: async (to, options) => await this.#transport.dial(await this.#route(to), options),
+      sendPacket: (to, bytes, options) => {
+        if (!this.#foreign.has(formatAddress(to))) this.#transport.sendPacket(to, bytes, options);
+      },
+    };
     return new Proxy(this.#transport, {
       get: (transport, key) => {
-        const value: unknown = key === 'dial' ? dial : Reflect.get(transport, key);
+        const value: unknown = Reflect.get(Object.hasOwn(guards, key) ? guards : transport, key);
         return typeof value === 'function' ? value.bind(transport) : value;
       },
     });
@@ -65,10 +78,10 @@ export class DerivedSeeds {
   /** Notes who is in the cluster, and warns of the seeds that are not. */
   poll(): void {
     const members = this.#members();
-    for (const { name, address } of members)
-      if (!this.#seen.has(name)) this.#seen.set(name, formatAddress(address));
+    const added = members.filter(({ name }) => !this.#seen.has(name));
+    for (const { name, address } of added) this.#seen.set(name, formatAddress(address));
     const now = this.#kv().runtime.clock.now();
-    if (members.length === 0 || now < this.#nextReviewMs) return;
+    if (members.length === 0 || (added.length === 0 && now < this.#nextReviewMs)) return;
     this.#nextReviewMs = now + REVIEW_MS;
     for (const seed of this.#seeds) if (!this.#inside.has(seed)) void this.#review(seed);
   }
@@ -76,9 +89,9 @@ export class DerivedSeeds {
   /** @throws {DialError} for an address that may lead into another cluster */
   async #route(to: Address): Promise<Address> {
     const address = formatAddress(to);
-    // -memberlist.rejoin-seed-nodes replaces the seeds with the operator's own.
-    const isExplicit = this.#kv().seeds.entries.some((one) => !this.#seeds.includes(one));
-    if (isExplicit || this.#isKnown(address)) return to;
+    if (this.#isExplicit()) return to;
+    await this.#locateOutsiders();
+    if (this.#isKnown(address) && !this.#foreign.has(address)) return to;
     this.#search ??= this.#findCluster().finally(() => {
       this.#search = undefined;
     });
@@ -90,7 +103,7 @@ export class DerivedSeeds {
     );
   }
 
-  /** A member that answers, or else the first seed that does. */
+  /** A member that answers, or else the seed through which to join. */
   async #findCluster(): Promise<Address | undefined> {
     const pings = this.#members()
       .slice(0, MAX_ASKED)
@@ -101,37 +114,38 @@ export class DerivedSeeds {
     const member = await Promise.any(pings).catch((_noneAnswers) => undefined);
     if (member !== undefined) return member;
     const isFirst = this.#entrance === undefined && this.#seen.size === 0;
-    const asked = this.#seeds
-      .filter((seed) => isFirst || this.#inside.has(seed))
-      .map((seed) => [seed, this.#entranceAt(seed)] as const);
-    for (const [seed, asking] of asked) {
-      const address = await asking;
-      if (address === undefined) continue;
-      for (const [name] of [...this.#seen]) this.#seen.set(name, undefined);
-      this.#inside.add(seed);
-      this.#entrance = address;
-      return parseAddress(address);
-    }
-    return undefined;
+    const seeds = this.#seeds.filter((seed) => isFirst || this.#inside.has(seed));
+    const all = (await Promise.all(seeds.map((seed) => this.#entrancesAt(seed)))).flat();
+    // A cluster that knew this observer before its restart still gossips to it, and would merge with any other.
+    const chosen = all.find(({ knowsThisNode }) => knowsThisNode) ?? all[0];
+    if (chosen === undefined) return undefined;
+    for (const [name] of [...this.#seen]) this.#seen.set(name, undefined);
+    this.#inside.add(chosen.seed);
+    this.#entrance = chosen.address;
+    return parseAddress(chosen.address);
   }
 
   /** One name can list several installations, so its other addresses count only once it lists no known one. */
-  async #entranceAt(seed: string): Promise<string | undefined> {
+  async #entrancesAt(seed: string): Promise<readonly Entrance[]> {
     const all = await this.#addressesOf(seed);
-    if (all.some((one) => this.#isKnown(one))) return undefined;
+    if (all.some((one) => this.#isKnown(one))) return [];
     const former = all.filter((one) => one === this.#entrance);
     const addresses = former.length > 0 ? former : all.slice(0, MAX_ASKED);
-    const answers = await Promise.all(addresses.map((one) => this.#namesAt(one)));
-    return addresses[answers.findIndex((names) => names.length > 0)];
+    const { advertised, advertisedIp } = this.#transport;
+    const isThisNode = ({ addr, port }: PushPullRecord): boolean =>
+      port === advertised.port && addr.join() === advertisedIp.join();
+    const asking = addresses.map(async (address) => {
+      const records = await this.#recordsAt(address);
+      return records.some(runsProduct)
+        ? [{ seed, address, knowsThisNode: records.some(isThisNode) }]
+        : [];
+    });
+    return (await Promise.all(asking)).flat();
   }
 
   async #review(seed: string): Promise<void> {
     const addresses = await this.#addressesOf(seed);
-    const isKnown = addresses.some((one) => this.#isKnown(one));
-    // A member may listen at more addresses than it advertises. Its answer has the whole store, so it is asked once.
-    const asked = isKnown || this.#outside.has(seed) ? [] : addresses.slice(0, MAX_ASKED);
-    const names = (await Promise.all(asked.map((one) => this.#namesAt(one)))).flat();
-    if (isKnown || names.some((name) => this.#seen.has(name))) {
+    if (await this.#leadsInside(addresses, this.#outside.has(seed))) {
       this.#inside.add(seed);
       this.#outside.delete(seed);
       this.#entrance ??= addresses[0];
@@ -142,6 +156,32 @@ export class DerivedSeeds {
         'a process in -product.config is no member of the observed cluster, so it is not joined',
       );
     }
+    if (!this.#isExplicit()) await this.#locateOutsiders();
+  }
+
+  /**
+   * A member may listen at more addresses than it advertises. An answer has the whole store, so an outsider is asked again
+   * only at a member's address: it has either joined, or inherited that IP.
+   */
+  async #leadsInside(addresses: readonly string[], wasOutside: boolean): Promise<boolean> {
+    const known = addresses.filter((one) => this.#isKnown(one));
+    if (known.length > 0 && !wasOutside) return true;
+    const asked = (wasOutside ? known : addresses).slice(0, MAX_ASKED);
+    const records = await Promise.all(asked.map((one) => this.#recordsAt(one)));
+    return records.flat().some((one) => runsProduct(one) && this.#seen.has(one.name));
+  }
+
+  async #locateOutsiders(): Promise<void> {
+    const lookUp = async (seeds: ReadonlySet<string>): Promise<readonly string[]> =>
+      (await Promise.all([...seeds].map((seed) => this.#addressesOf(seed)))).flat();
+    const outside = await lookUp(this.#outside);
+    const inside = outside.length > 0 ? await lookUp(this.#inside) : [];
+    this.#foreign = new Set(outside.filter((one) => !inside.includes(one)));
+  }
+
+  /** -memberlist.rejoin-seed-nodes replaces the seeds with the operator's own. */
+  #isExplicit(): boolean {
+    return this.#kv().seeds.entries.some((one) => !this.#seeds.includes(one));
   }
 
   #members(): readonly Member[] {
@@ -165,15 +205,17 @@ export class DerivedSeeds {
     return found.toSorted((a, b) => a.localeCompare(b));
   }
 
-  /** The product's members that the process at an address knows. Asking does not join it. */
-  async #namesAt(address: string): Promise<readonly string[]> {
+  /** The members that the process at an address knows. Asking does not join it. */
+  async #recordsAt(address: string): Promise<readonly PushPullRecord[]> {
     const { runtime, label } = this.#kv();
     const to = parseAddress(address);
     const answer = to && (await askForState(to, { transport: this.#transport, runtime, label }));
     if (answer?.type === 'noConnection') this.#failures.set(address, answer.error);
     else this.#failures.delete(address);
-    return (answer?.type === 'state' ? answer.state.records : [])
-      .filter(({ state, meta }) => state === NODE_STATE.alive && (!meta || isProducts({ meta })))
-      .map(({ name }) => name);
+    return answer?.type === 'state' ? answer.state.records : [];
   }
+}
+
+function runsProduct({ state, meta }: PushPullRecord): boolean {
+  return state === NODE_STATE.alive && (!meta || isProducts({ meta }));
 }
