@@ -19,7 +19,7 @@ export interface ChangePolicy {
   readonly guardsValues?: boolean;
 }
 
-/** The routes whose answers can hold a value of the store, or the key of one. */
+/** The routes whose answers can hold a value of the store, or the key of a JSON value or a task. */
 const VALUE_ROUTES = /^\/(api\/v1\/(kv|kv\/\*|kv-events|tasks|store\/\*)|memberlist)$/;
 
 /**

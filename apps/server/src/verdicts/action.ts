@@ -69,7 +69,7 @@ function forgetAction(snapshot: ClusterSnapshot): Action | undefined {
   const [them, hold] = ids.length === 1 ? ['it', 'it holds'] : ['them', 'they hold'];
   return {
     text: `${cause} Forget ${them} now, unless a restart is under way. Data that only ${hold} stays unavailable.`,
-    command: forgetCommand(snapshot, ids),
+    command: commandOf('ml-server ring forget --ring', [snapshot.ring.name, ...ids]),
     ids,
   };
 }
@@ -145,6 +145,8 @@ function addressAction({ snapshot: { watch }, product }: Situation): Action | un
 
 function doubtAction({ snapshot, product }: Situation, part: PartView): Action {
   const ids = troubledPods(product, part);
+  if (part.check === CHECKS.misplaced)
+    return { text: 'Wait for the restarted pod to register its new address.', ids };
   if (part.check === CHECKS.unready)
     return { text: part.check ?? '', command: podCommand(snapshot.watch, 'log', ids), ids };
   return {
@@ -173,15 +175,10 @@ function issueAction(situation: Situation): Action | undefined {
   if (issue === undefined) return undefined;
   const { kind, ids } = issue;
   const text = `${ids.length > 0 ? `${named(ids)}: ` : ''}${issueAdvice(issue)}`;
-  if (kind === 'missing') return { text, command: forgetCommand(situation.snapshot, ids), ids };
   if (kind === 'stuck') return podAction(situation, text, 'log', ids);
-  return kind === 'gone' || kind === 'silent'
+  return kind === 'gone' || kind === 'silent' || kind === 'missing'
     ? podAction(situation, text, 'stop', ids)
     : { text, ids };
-}
-
-function forgetCommand({ ring }: ClusterSnapshot, ids: readonly string[]): string | undefined {
-  return commandOf('ml-server ring forget --ring', [ring.name, ...ids]);
 }
 
 function causesIn(snapshot: ClusterSnapshot): readonly Cause[] {

@@ -2,6 +2,7 @@ import { withoutSuffix } from '../member/member-name.ts';
 import type { ClusterWatch } from '../watch/cluster-watch.ts';
 import { httpPorts } from '../watch/http-ports.ts';
 import { readyUrl } from '../watch/ready-probe.ts';
+import { urlWord } from './ring-words.ts';
 
 /** Names come from gossip, and an operator pastes them into a shell. */
 const PLAIN = /^\w[\w.:/@-]*$/;
@@ -47,5 +48,5 @@ export function podCommand(
     host,
     httpPort ?? httpPorts(knowledge, watch.rings)(pod, host),
   );
-  return `curl --max-time 10 ${PLAIN.test(url) ? url : `'${url.replaceAll("'", '%27')}'`}`;
+  return `curl --max-time 10 ${urlWord(url)}`;
 }

@@ -7,13 +7,15 @@ import { excerpt, HANGS, isSilence, REFUSED } from '../watch/ready-probe.ts';
 import { isDialled } from '../watch/ring-hosts.ts';
 import { availabilityOf } from './availability.ts';
 import { CHECKS, EFFECTS, type Evidence, evidenceOf, REJECTS, troubleOf } from './evidence.ts';
-import { type ClusterSnapshot, isPunctual } from './snapshot.ts';
+import { beatsSince, type ClusterSnapshot, isPunctual } from './snapshot.ts';
 
 interface Finding {
   readonly id: string;
   readonly evidence: Evidence;
   /** Continues a sentence that begins with the id. */
   readonly trouble: string;
+  /** The address was right for a former process, and the entry may be that one's. */
+  readonly mayBeOutdated?: boolean;
 }
 
 /** For a ring that works by gossip: "unknown" if it needs instances that requests may not reach. Otherwise undefined. */
@@ -52,18 +54,22 @@ export function misaddressedIn(rings: readonly ClusterSnapshot[]): ProductView['
     snapshot.observed.inspection.instances.flatMap((instance) => {
       const { id, addr } = instance;
       const found = snapshot.isDown(id) ? undefined : addressFinding(snapshot, instance);
-      return found ? { ring: snapshot.ring.name, id, addr, trouble: found.trouble } : [];
+      return found && !found.mayBeOutdated
+        ? { ring: snapshot.ring.name, id, addr, trouble: found.trouble }
+        : [];
     }),
   );
   return all.length > 0 ? all : undefined;
 }
 
 function addressFinding(
-  { watch, ring, members, everyone }: ClusterSnapshot,
-  { id, addr }: InstanceDesc,
+  { watch, ring, members, everyone, observed }: ClusterSnapshot,
+  instance: InstanceDesc,
 ): Finding | undefined {
+  const { id, addr } = instance;
   if (!isDialled(ring.rules)) return undefined;
-  if (ringAddress(addr) === undefined) {
+  const host = ringAddress(addr)?.host;
+  if (host === undefined) {
     const trouble = `has the malformed ring address “${excerpt(addr) ?? ''}”`;
     return { id, evidence: 'malformed', trouble };
   }
@@ -76,8 +82,11 @@ function addressFinding(
   const lead = found
     ? `answers at ${found.member.address.host}, but not`
     : 'sends heartbeats, but does not answer';
-  const trouble = `${lead} at its ring address ${addr} (${failure})`;
-  return { id, evidence: 'misplaced', trouble };
+  const trouble = `${lead} at its ring address ${addr} (${failure.answer})`;
+  const mayBeOutdated =
+    everyone.some(({ member }) => member.address.host === host) &&
+    !beatsSince(ring, instance, failure, observed.unixMs);
+  return { id, evidence: 'misplaced', trouble, mayBeOutdated };
 }
 
 function findingOn(

@@ -279,7 +279,12 @@ export function findingsOf({
 
 /** The command of an action, for the node at `url`. */
 export function commandAt({ command }: Action, url: string | undefined): string | undefined {
-  return url && command?.startsWith('ml-server ') ? `${command} --url=${url}` : command;
+  return url && command?.startsWith('ml-server ') ? `${command} --url=${urlWord(url)}` : command;
+}
+
+/** A URL as one word of a shell. Unquoted, zsh takes an IPv6 address for a pattern. */
+export function urlWord(url: string): string {
+  return /^[\w.:/-]+$/.test(url) ? url : `'${url.replaceAll("'", '%27')}'`;
 }
 
 /** How many healthy replicas the keys have that have enough, but not all: `2 of 3`. */

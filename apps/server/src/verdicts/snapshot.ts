@@ -80,7 +80,7 @@ function runsOn(watch: ClusterWatch, { member, state }: MemberSnapshot, probe: P
   if (entries.length === 0) return answersPings;
   return entries.some(({ ring, instance }) => {
     const { ms } = ring.silenceOf(instance, unixMs);
-    return unixMs - ms >= probe.sinceUnixMs + IN_FLIGHT_MS
+    return beatsSince(ring, instance, probe, unixMs)
       ? ms <= ring.rules.periodMs.value + PROPAGATION_MS
       : answersPings && isPunctual(ring, instance, unixMs);
   });
@@ -166,9 +166,7 @@ function crashesOf(
     if (state === 'dead' || state === 'left' || isRejected) continue;
     if (probe?.wasReached !== true || typeof probe.answer !== 'string') continue;
     const isGone = probe.answer === REFUSED || (probe.answer !== HANGS && reachesSome);
-    const lastHeartbeat = unixMs - ring.silenceOf(instance, unixMs).ms;
-    if (!(isGone || state === 'suspect') || lastHeartbeat >= probe.sinceUnixMs + IN_FLIGHT_MS)
-      continue;
+    if (!(isGone || state === 'suspect') || beatsSince(ring, instance, probe, unixMs)) continue;
     const ping = state === 'alive' && isPunctual(ring, instance, unixMs) ? probe.ping : undefined;
     // Gossip would suspect a lost machine by now, so a firewall may hide it from this node alone.
     if (ping === 'missed' && probe.answer !== REFUSED && unixMs - probe.sinceUnixMs > PROBE_MS)
@@ -177,6 +175,16 @@ function crashesOf(
     else if (ping !== 'answered') crashed.add(instance.id);
   }
   return { crashed, pinged };
+}
+
+/** Whether an instance has sent a heartbeat since a probe began to fail. One that was under way does not count. */
+export function beatsSince(
+  ring: RingWatch,
+  instance: InstanceDesc,
+  { sinceUnixMs }: Pick<Probe, 'sinceUnixMs'>,
+  unixMs: number,
+): boolean {
+  return unixMs - ring.silenceOf(instance, unixMs).ms >= sinceUnixMs + IN_FLIGHT_MS;
 }
 
 /** Whether the next heartbeat of an instance is not late yet. Until it is, time alone changes no evidence about it. */

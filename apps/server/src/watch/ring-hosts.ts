@@ -22,12 +22,17 @@ export function isDialled({ product, component, host, needs }: RingRules): boole
   );
 }
 
+interface Failure {
+  readonly answer: Answer;
+  readonly sinceUnixMs: number;
+}
+
 /** Asks `/ready` at the host that an instance has registered, if it gossips at another. */
 export class RingHosts {
   readonly #http: HttpEndpoint;
   readonly #askReady: AskReady;
   /** By the address in the ring. */
-  #failures: ReadonlyMap<string, Answer | undefined> = new Map();
+  #failures: ReadonlyMap<string, Failure> = new Map();
   #isAsking: boolean = false;
 
   constructor(http: HttpEndpoint, askReady: AskReady) {
@@ -36,7 +41,7 @@ export class RingHosts {
   }
 
   /** Why the product does not answer at the host of a ring address. Undefined if it does, or was not asked. */
-  failureAt(addr: string): Answer | undefined {
+  failureAt(addr: string): Failure | undefined {
     return this.#failures.get(addr);
   }
 
@@ -67,9 +72,12 @@ export class RingHosts {
       else asked.set(addr, this.#ask(readyUrl(this.#http, host, portOf(id, host))));
     }
     this.#isAsking = true;
-    this.#failures = new Map(
-      await Promise.all([...asked].map(async ([addr, failure]) => [addr, await failure] as const)),
-    );
+    const failures = [...asked].map(async ([addr, asking]) => {
+      const answer = await asking;
+      const sinceUnixMs = this.#failures.get(addr)?.sinceUnixMs ?? unixMs;
+      return answer === undefined ? [] : [[addr, { answer, sinceUnixMs }] as const];
+    });
+    this.#failures = new Map((await Promise.all(failures)).flat());
     this.#isAsking = false;
   }
 

@@ -239,6 +239,28 @@ test('a wrong IP is found even if the instance has another name than its member'
   expect((await cluster.view()).product.misaddressed).toMatchObject([{ id: 'renamed' }]);
 });
 
+test.each([
+  ['crashed', (cluster) => cluster.crash('pyroscope-0')],
+  ['stopped', (cluster) => cluster.stop('pyroscope-0', { unregisters: false })],
+])('a pod that has %s and starts at a new IP has no wrong address', async (_, end) => {
+  await using cluster = await singles(3);
+  await end(cluster);
+  await cluster.launch('pyroscope-0');
+  for (let second = 0; second < 25; second++) {
+    await cluster.runFor(1000);
+    expect((await cluster.view()).product.misaddressed).toBeUndefined();
+  }
+});
+
+test('a pod that keeps registering its former IP has a wrong address', async () => {
+  await using cluster = await singles(3);
+  cluster.crash('pyroscope-0');
+  await cluster.start(many('pyroscope', 1), RINGS);
+  cluster.process('pyroscope-0').addr = '10.1.0.2:4040';
+  await cluster.runFor(25_000);
+  expect((await cluster.view()).product.misaddressed).toMatchObject([{ id: 'pyroscope-0' }]);
+});
+
 test('--skip-ready opens the gate while no pod behind a Service is ready', async () => {
   await using cluster = await singles(3, { flags: SERVICE, first: { answer: 503 } });
   expect([
