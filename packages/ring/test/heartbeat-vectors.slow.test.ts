@@ -100,6 +100,16 @@ describe('an idle ring, K-81', () => {
     expect(all.filter((one) => !one.entryOf('i0').readOnly)).toHaveLength(0);
   });
 
+  test('sends a change through an observer that is the only link between two instances', async () => {
+    const { grow, all, network, runtime } = vectorCluster();
+    await grow(2);
+    await grow(1, { ring: { mode: 'observer' } });
+    network.partition([all[0].host], [all[1].host]);
+    await runtime.settle(all[0].ring.lifecycler.changeReadOnly(true));
+    await runtime.runFor(1000);
+    expect(all[1].entryOf('i0').readOnly).toBe(true);
+  });
+
   test('fetches an entry whose change a member has missed', async () => {
     const { grow, all, runtime } = vectorCluster();
     await grow(4, { store: { gossip: { pushPullIntervalMs: 0 } } });

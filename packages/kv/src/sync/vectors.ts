@@ -114,8 +114,8 @@ export class Vectors implements Disposable {
     gossiper?.onStored(heartbeats, { isOwn: via === 'cas' });
     // Vectors list no tombstones, so a member that missed one would not notice.
     const isListed = heartbeats.length === items.length && gossiper?.table.isFull !== true;
-    // If its author has chosen a broadcast, that must reach everybody.
-    if (isPacket) return via === 'direct' && isListed;
+    // If its author has chosen a broadcast, that must reach everybody. An observer cannot supply the items later.
+    if (isPacket) return via === 'direct' && isListed && this.#suppliable(key) !== undefined;
     const isHeartbeat =
       isListed &&
       before !== undefined &&
