@@ -7,7 +7,7 @@ const NOT_STARTED = ['waiting', 'unserved'];
 /** The states that need attention, the least urgent first. */
 const URGENCY = ['stopping', 'waiting', 'unserved', 'failing'];
 
-/** Joins the workers' reports. An instance that has none and has not answered is unknown. */
+/** Joins the workers' reports. An instance that has no task in them and has not answered is unknown. */
 export function summarize(
   reports: readonly TaskReport[],
   instances: readonly { readonly id: string; readonly hasAnswered: boolean }[],
@@ -22,19 +22,19 @@ export function summarize(
         urgency(b) - urgency(a) || compareNames(a.key, b.key) || compareNames(a.worker, b.worker),
     );
   const byWorker = groupBy(tasks, ({ worker }) => worker);
-  const known = new Set([
-    ...reports.map(({ instance }) => instance),
-    ...instances.flatMap(({ id, hasAnswered }) => (hasAnswered ? [id] : [])),
-  ]);
-  const workers = [...new Set([...known, ...instances.map(({ id }) => id)])]
+  const unknown = new Set(
+    instances.flatMap(({ id, hasAnswered }) => (hasAnswered || byWorker.has(id) ? [] : [id])),
+  );
+  const ids = [...reports.map(({ instance }) => instance), ...instances.map(({ id }) => id)];
+  const workers = [...new Set(ids)]
     .sort(compareNames)
-    .map((id) => ({ id, states: known.has(id) ? statesOf(byWorker.get(id) ?? []) : undefined }));
+    .map((id) => ({ id, states: unknown.has(id) ? undefined : statesOf(byWorker.get(id) ?? []) }));
   const total = (field: 'duplicateKeys' | 'unassignedKeys'): number =>
     calls.reduce((sum, call) => sum + call[field], 0);
   return {
     states: statesOf(tasks),
     duplicateKeys: total('duplicateKeys'),
-    unassignedKeys: workers.length === known.size ? total('unassignedKeys') : undefined,
+    unassignedKeys: unknown.size === 0 ? total('unassignedKeys') : undefined,
     workers,
     matches: tasks.length,
     tasks,

@@ -10,15 +10,15 @@ import { host, pagesOf } from '../support/pages.ts';
 const KEYS = Array.from({ length: 24 }, (_, at) => `key-${at}`);
 const forever = () => new Promise(() => {});
 
-/** An observer, and the workers a, b and c. */
-async function fleet(run) {
+/** An observer, and a worker for each name. */
+async function fleet(run, names = ['a', 'b', 'c']) {
   const cluster = new SimCluster();
   const { runtime, network } = cluster;
   const observer = cluster.add('console', { config: { ring: { mode: 'observer' } } });
   const starting = observer.start();
   await runtime.runFor(100);
   const workers = [];
-  for (const name of 'abc') {
+  for (const name of names) {
     const ip = `10.0.1.${workers.length + 1}`;
     const transport = network.transport({ host: ip, port: 7946 });
     const dns = { resolve: async () => ({ addresses: [], failures: [], notFound: [] }) };
@@ -100,6 +100,17 @@ test('a silent worker is unknown, and so is a ring of them', async () => {
   for (const { ip } of workers) network.pause(ip);
   const view = await ask();
   expect([view.hasTasks, tasksHeadline(view)]).toEqual([true, 'No worker answers']);
+});
+
+test.each([
+  ['the console', ['console', 'b', 'c']],
+  ['a process that waits for its id', ['a', 'b', 'c', 'a']],
+])('a silent worker is unknown although %s has its name', async (_, names) => {
+  const run = ({ ring }) => ring.runPerKey(KEYS, forever, { balance: true });
+  const { ask, network, workers } = await fleet(run, names);
+  expect(tasksHeadline(await ask())).toBe('24 tasks on 3 workers');
+  network.pause(workers[0].ip);
+  expect(tasksHeadline(await ask())).toBe('16 tasks on 2 workers, 1 worker unknown');
 });
 
 test('asks the workers only for a request, and once for several', async () => {

@@ -48,15 +48,18 @@ export class TaskSurveys {
     );
     const reports = answers.flatMap((answer) => answer ?? []);
     if (reports.length > 0) this.#withTasks.add(ring);
-    const answered = members.filter((_, index) => answers[index] !== undefined);
     const at = runtime.clock.unixMs();
     this.#watch.see(ring.key);
-    const instances = ring.now(at).inspection.instances.map(({ id, addr }) => ({
-      id,
-      hasAnswered: answered.some(
-        ({ name, address }) => isMemberOf(name, id) || formatAddress(address) === addr,
-      ),
-    }));
+    const addrs = members.map(({ address }) => formatAddress(address));
+    const instances = ring.now(at).inspection.instances.map(({ id, addr }) => {
+      // The processes of one host have one name by default, so an answer may be that of a sidecar.
+      const own = members.flatMap(({ name }, index) =>
+        isMemberOf(name, id) || addrs[index] === addr ? [answers[index]] : [],
+      );
+      const hasAnswered =
+        own.length > 0 ? !own.includes(undefined) : reports.some(({ instance }) => instance === id);
+      return { id, hasAnswered };
+    });
     return { at, hasTasks: this.#withTasks.has(ring), ...summarize(reports, instances) };
   }
 }
