@@ -4,8 +4,10 @@ import { VirtualRuntime } from '@ml/runtime/virtual';
 import { SimNetwork } from '@ml/transport/sim';
 import { expect, test } from 'vitest';
 import { createGossipMetrics, createMemberlist, gossipPresets } from '../src/index.ts';
-import { GossipCore } from '../src/legacy/core.ts';
+import { BroadcastQueue, GossipCore, MemberPool } from '../src/legacy/core.ts';
+import { checkGossipConfig } from '../src/legacy/index.ts';
 import { decodePacket, WireError } from '../src/wire/index.ts';
+import { alive, dead, Harness, suspect } from './core/harness.ts';
 
 test('old option names take effect and select the old event types; a bare preset does not', async () => {
   const runtime = new VirtualRuntime({ seed: 1 });
@@ -94,4 +96,56 @@ test('rejections of onConflict, and of onEvent beside it, are logged', async () 
   await using _b = await twin('10.0.0.2');
   await runtime.settle(a.join(['10.0.0.2']));
   expect(JSON.stringify(log.lines)).toMatch(/onEvent.*onConflict/);
+});
+
+test('an old broadcast invalidates only those of the topics that it covers', () => {
+  const queue = new BroadcastQueue({ retransmitMult: 1, members: () => 3 });
+  const dropped = [];
+  const add = (id, more) =>
+    queue.queue({
+      bytes: Uint8Array.of(id),
+      finished: () => dropped.push(id),
+      invalidates: () => true,
+      ...more,
+    });
+  add(1, { topic: 'a' });
+  add(2, { topic: 'b' });
+  add(3, { topic: 'b' });
+  add(4, { covers: ['a'] });
+  expect(dropped).toEqual([2, 1]);
+  queue.reset();
+  expect(dropped).toHaveLength(4);
+});
+
+test('the old pool reuses an id after its last release', () => {
+  const pool = new MemberPool();
+  expect(['a', 'b', 'a'].map((name) => pool.acquire(name))).toEqual([0, 1, 0]);
+  pool.release(0);
+  expect([pool.lookup('a'), pool.size]).toEqual([0, 2]);
+  for (const id of [0, 0, 7]) pool.release(id);
+  expect([pool.lookup('a'), pool.acquire('c'), pool.size]).toEqual([-1, 0, 2]);
+});
+
+test('checkGossipConfig lists all faults, with the networks that its caller refuses', () => {
+  const check = (more) =>
+    checkGossipConfig({ ...gossipPresets.lan, ...more }, (text) => text === 'ours');
+  expect(() => check({ cidrsAllowed: ['ours'] })).not.toThrow();
+  expect(() => check({ cidrsAllowed: ['x'], bindPort: -1 })).toThrow(
+    /defaultPort.*cidrsAllowed has "x"/s,
+  );
+});
+
+test('isCalm is false while a member is suspect or has just died', () => {
+  const harness = new Harness();
+  const after = (message) => {
+    harness.receive(message);
+    return harness.core.isCalm(harness.now, harness.core.members());
+  };
+  expect([alive('b'), suspect('b'), alive('b', 2), dead('b', 2)].map(after)).toEqual([
+    true,
+    false,
+    true,
+    false,
+  ]);
+  expect(harness.core.isCalm(harness.now + 3_600_000, [])).toBe(true);
 });

@@ -162,3 +162,37 @@ describe('an inspection of a ring', () => {
     expect(second.keyHealth(nowUnixMs + 66_000).lost).toBe(1);
   });
 });
+
+test('an instance is safe to restart exactly if all its keys can be written without it', () => {
+  const property = fc.property(rings, options, fc.boolean(), (desc, settings, drains) => {
+    const inspection = RingInspection.of(desc, settings, nowUnixMs);
+    const { instances } = inspection.restartSafety(nowUnixMs, () => false, drains);
+    for (const [position, instance] of inspection.instances.entries()) {
+      const keys = inspection.tokenOwners.tokens.filter((key) =>
+        inspection.writersOf(key, nowUnixMs).positions.includes(position),
+      );
+      const worksWith = (change) => {
+        const view = RingView.of(desc.set(instance.with(change)), settings, nowUnixMs);
+        return keys.every((key) => lookUp(view, key) !== undefined);
+      };
+      const isSafe =
+        worksWith({ heartbeatUnixS: 1 }) && (!drains || worksWith({ state: 'LEAVING' }));
+      expect(instances[position], instance.id).toBe(Number(isSafe));
+    }
+  });
+  fc.assert(property);
+});
+
+test("a tenant's cached shard follows the heartbeats", () => {
+  const property = fc.property(rings, options, (desc, settings) => {
+    const later = RingDesc.of(
+      desc.instances.map((one) => one.with({ heartbeatUnixS: nowUnixS + 1 })),
+    );
+    const first = RingInspection.of(desc, settings, nowUnixMs);
+    const shardOf = (inspection) =>
+      inspection.shard('acme', 2).instances.map(({ id, heartbeatUnixS }) => [id, heartbeatUnixS]);
+    const expected = shardOf(first).map(([id]) => [id, nowUnixS + 1]);
+    expect(shardOf(first.after(later, nowUnixMs))).toEqual(expected);
+  });
+  fc.assert(property);
+});

@@ -152,3 +152,20 @@ test('joinRing warns about unknown options, but not about the block of flags', a
   await settle(ml.joinRing(misspelt));
   expect(warnings()).toMatch(/lifecyler.*lifecycler.*numToken\b.*numTokens/);
 });
+
+test.each([
+  ['ring', { state: 'JOINING' }, 7000],
+  ['tokens', { state: 'JOINING' }, 5000],
+  ['tokens', { addr: 'b:1' }, 7000],
+  ['tokens-and-zones', { addr: 'b:1' }, 5000],
+])('the stability of the %s, with the change %j after 1.5 s', async (of, change, expectedMs) => {
+  const { settle, runtime, virtual } = setUp();
+  const instance = ml.InstanceDesc.of({ id: 'a', state: 'ACTIVE' });
+  const ring = { instances: [instance], getAllHealthy: () => ring };
+  runtime.timers.after(1500, () => ring.instances.fill(instance.with(change)));
+  const wait = (maxMs) =>
+    settle(ml.waitRingStability(ring, { runtime, operation: ml.Read, minMs: 5000, maxMs, of }));
+  await wait(9000);
+  expect(virtual.now).toBe(expectedMs);
+  await expect(wait(2000)).rejects.toThrow('waiting for a stable ring');
+});
