@@ -27,6 +27,7 @@ const REGRESSIONS = [
   65_121, // a write just after 19 of 21 members have vanished, before any packet has failed
   100_151, // a machine is lost just before a short partition heals
   102_314, // an observer has closed its ring, and its store takes seconds to close
+  300_029, // the members of a sole seed close without leaving, which delays a handover
   300_034, // a sole seed on loopback stops, and returns at a port of its own choice
   300_154, // gossip announces a sole seed that has crashed and restarted, before it has any state
 ];

@@ -13,7 +13,7 @@ export function drawSoleSeed(seed: number) {
   const random = seededRandom(seed).fork('sole seed');
   if (random.int(8) > 0) return undefined;
   const JOIN = `${random.int(2) === 0 ? '127.0.0.1' : '10.0.0.1'}:9000`;
-  return { JOIN, FIRST_PORT: '9000', ROLES: 'i', STOP: 'leave', PERSISTENT: 'true' };
+  return { JOIN, FIRST_PORT: '9000', ROLES: 'i', PERSISTENT: 'true' };
 }
 
 /** Stops or kills a replica, mostly the seed, and starts it again. */
