@@ -1,4 +1,6 @@
 const MAX_FRAMES = 200;
+/** By then a caller that does not await is off the stack, as is one whose race an abort has won. A fake timer would never fire. */
+const SETTLING_MICROTASKS = 50;
 
 let lastNumber = 0;
 
@@ -8,28 +10,33 @@ let lastNumber = 0;
  * slows every promise of the process. For the other `@ml` packages.
  */
 export class AwaitTrace {
-  readonly #frameName: string;
+  readonly id: number;
 
   constructor() {
     lastNumber += 1;
-    this.#frameName = `callback_${lastNumber}_of_ml`;
+    this.id = lastNumber;
   }
 
   run(callback: () => unknown): Promise<unknown> {
     const frame = async (): Promise<unknown> => await callback();
-    return Object.defineProperty(frame, 'name', { value: this.#frameName })();
+    return Object.defineProperty(frame, 'name', { value: `callback_${this.id}_of_ml` })();
   }
 
-  /** @param stack of {@link AwaitTrace.awaiting}. Default: that of this call. */
-  isInside(stack: string = currentStack()): boolean {
-    return stack.includes(this.#frameName);
+  isInside(): boolean {
+    return AwaitTrace.callersIn(currentStack()).some(({ id }) => id === this.id);
+  }
+
+  /** The traces in a stack of {@link AwaitTrace.awaiting}. `hasBranches`: it waits in `Promise.all()` or the like, beside other work. */
+  static callersIn(stack: string): { id: number; hasBranches: boolean }[] {
+    return Array.from(stack.matchAll(/callback_(\d+)_of_ml/g), ({ 1: id, index }) => ({
+      id: Number(id),
+      hasBranches: /Promise\.(all|any)/.test(stack.slice(0, index)),
+    }));
   }
 
   /** Settles as `promise` does. Meanwhile `inspect` gets a stack of the functions that await the result. */
   static async awaiting<T>(promise: Promise<T>, inspect: (stack: string) => void): Promise<T> {
-    // After one microtask, a caller that does not await is off the stack. One that returns the promise needs a second to adopt it.
-    await Promise.resolve();
-    await Promise.resolve();
+    for (let turn = 0; turn < SETTLING_MICROTASKS; turn++) await Promise.resolve();
     inspect(currentStack());
     return await promise;
   }

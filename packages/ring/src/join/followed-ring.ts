@@ -1,6 +1,7 @@
 import type { Values } from '@ml/kv';
 import type { Registerer } from '@ml/metrics';
 import {
+  AwaitTrace,
   checkOptions,
   errorMessage,
   interruptible,
@@ -24,6 +25,7 @@ import { IdDetector } from '../owners/id-detector.ts';
 import { placeOf, type RingKey } from '../owners/owner.ts';
 import { type OwnerChange, ownerChanges } from '../owners/owner-changes.ts';
 import type { WatchedRing } from '../reader/ring.ts';
+import type { Callbacks } from '../tasks/callbacks.ts';
 import { taskMetrics } from '../tasks/metrics.ts';
 import { type AnyRunner, KeyTaskRunner } from '../tasks/runner.ts';
 import type {
@@ -33,7 +35,6 @@ import type {
   KeyTasksOptions,
   ValueTask,
 } from '../tasks/types.ts';
-import type { Callbacks } from './callbacks.ts';
 import type { ForeignRingError } from './foreign.ts';
 import type { JoinedRing, RingReadyOptions, RingStore } from './join-types.ts';
 import type { WarmUp } from './warm-up.ts';
@@ -45,6 +46,7 @@ interface Member {
   readonly warmUp: WarmUp;
   readonly own: OwnEntry;
   readonly metrics: Registerer;
+  /** Its `flush`. */
   readonly callbacks: Callbacks;
 }
 
@@ -84,7 +86,7 @@ export class FollowedRing implements JoinedRing {
         this.#lastOwner = this.#candidates().find((instance) => this.#isSelf(instance));
         return this.#leaveBefore(deadline);
       },
-      onAwaited: (stack) => member?.callbacks.onAwaited(stack),
+      onAwaited: (stack) => this.#onAwaited(stack),
       stop: () => void this.#stop(),
       onReceived: (key, value) => {
         if (member === undefined || key !== ring.key || !(value instanceof RingDesc)) return;
@@ -148,7 +150,7 @@ export class FollowedRing implements JoinedRing {
       channel: this.#kv.taskChannel,
       siblings: this.#tasks,
       keys,
-      task: member.callbacks.track(task),
+      task,
       options,
       metrics: taskMetrics(member.metrics, name),
       tables: (signal) => this.#tablesForTasks(member, signal),
@@ -201,7 +203,7 @@ export class FollowedRing implements JoinedRing {
   }
 
   async leave(): Promise<void> {
-    await this.#member?.callbacks.waitFor(this.#leave());
+    await AwaitTrace.awaiting(this.#leave(), (stack) => this.#onAwaited(stack));
   }
 
   async close(): Promise<void> {
@@ -216,11 +218,16 @@ export class FollowedRing implements JoinedRing {
 
   shutdown(options?: ShutdownOptions): Promise<void> {
     this.#shutdown ??= this.#shutDown(new ShutdownBudget(this.#kv.runtime, options));
-    return this.#member?.callbacks.waitFor(this.#shutdown) ?? this.#shutdown;
+    return AwaitTrace.awaiting(this.#shutdown, (stack) => this.#onAwaited(stack));
   }
 
   [Symbol.asyncDispose](): Promise<void> {
     return this.close();
+  }
+
+  #onAwaited(stack: string): void {
+    this.#member?.callbacks.onAwaited(stack);
+    for (const tasks of this.#tasks) tasks.callbacks.onAwaited(stack);
   }
 
   async #shutDown(budget: ShutdownBudget): Promise<void> {
@@ -265,6 +272,7 @@ export class FollowedRing implements JoinedRing {
   async #stop(): Promise<void> {
     this.#closed.abort();
     this.#member?.own.phases.send('stop');
+    this.#member?.callbacks.abandon();
     for (const tasks of this.#tasks) tasks.abandon();
     this.#attachment?.[Symbol.dispose]();
     await this.ring.close();

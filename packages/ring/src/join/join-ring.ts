@@ -25,7 +25,7 @@ import {
 import { ringCodec } from '../model/codec.ts';
 import { defaultKeyOf } from '../model/key.ts';
 import { openRing, type RingConfig } from '../reader/ring.ts';
-import { Callbacks } from './callbacks.ts';
+import { Callbacks } from '../tasks/callbacks.ts';
 import { RING_DEFAULTS, withJoinDefaults } from './defaults.ts';
 import { FollowedRing } from './followed-ring.ts';
 import { ForeignRingGuard, isProductInstance } from './foreign.ts';
@@ -96,7 +96,7 @@ export async function joinRing(
       hook: options.warmUp,
       timeoutMs: options.warmUpTimeoutMs,
     });
-    const callbacks = new Callbacks(runtime.log);
+    const callbacks = new Callbacks(runtime);
     const created = new Deferred<OwnEntry>();
     // The store may stop while the instance registers, which can take an observe period.
     using _starting = kv.dependents?.add({

@@ -1,11 +1,20 @@
 import type { Values } from '@ml/kv';
-import { checkOptions, isRecord, kindOf, type OptionNames, optionRules, sleep } from '@ml/runtime';
+import {
+  AwaitTrace,
+  checkOptions,
+  isRecord,
+  kindOf,
+  type OptionNames,
+  optionRules,
+  sleep,
+} from '@ml/runtime';
 import { RingOptionsError } from '../lookup/errors.ts';
 import type { OwnerTable } from '../lookup/owner-table.ts';
 import type { InstanceDesc } from '../model/instance.ts';
 import { hashKey } from '../model/key.ts';
 import { POSITIVE_INTEGER, REFUSAL } from '../option-rules.ts';
 import { balance, loadBound } from './balance.ts';
+import { Callbacks } from './callbacks.ts';
 import { Handover, type HandoverSetup } from './handover.ts';
 import { TaskPool, type TaskPoolSetup, type Work } from './pool.ts';
 import { reportOf } from './report.ts';
@@ -52,6 +61,7 @@ const VALUES_PER_TURN = 250;
 export class KeyTaskRunner<T> implements KeyTasks<HandoverTaskStatus> {
   /** Names this call in the console. */
   readonly label: string;
+  readonly callbacks: Callbacks;
   readonly #published: Disposable | undefined;
   readonly #setup: KeyTasksSetup<T>;
   readonly #pool: TaskPool;
@@ -75,7 +85,9 @@ export class KeyTaskRunner<T> implements KeyTasks<HandoverTaskStatus> {
 
   /** @throws {RingOptionsError} */
   constructor(setup: KeyTasksSetup<T>) {
-    const { keys, task, options } = setup;
+    const { keys, options } = setup;
+    this.callbacks = new Callbacks(setup.runtime);
+    const task = this.callbacks.track(setup.task);
     checkOptions('runPerKey', { task }, { task: optionRules.function }, REFUSAL);
     checkOptions('runPerKey', options ?? {}, OPTIONS, { refuse: REFUSAL.refuse });
     this.#setup = setup;
@@ -83,7 +95,7 @@ export class KeyTaskRunner<T> implements KeyTasks<HandoverTaskStatus> {
     const handover = options?.handover && new Handover(setup, options.handover);
     this.label = labelOf(setup);
     this.#pool = new TaskPool(setup, handover, (key) => this.#markDirty(key));
-    if (isValues(keys)) void this.#closeAfter(this.#followValues(keys));
+    if (isValues(keys)) void this.#closeAfter(this.#followValues(keys, task));
     else {
       // The overloads of runPerKey() pair a list of keys with a task that takes no value.
       this.#plainWork = (key, signal) => (task as KeyTask)(key, { signal });
@@ -148,7 +160,7 @@ export class KeyTaskRunner<T> implements KeyTasks<HandoverTaskStatus> {
       this.#published?.[Symbol.dispose]();
       this.#setup.onClosed();
     });
-    return this.#closing;
+    return AwaitTrace.awaiting(this.#closing, (stack) => this.callbacks.onAwaited(stack));
   }
 
   [Symbol.asyncDispose](): Promise<void> {
@@ -159,6 +171,7 @@ export class KeyTaskRunner<T> implements KeyTasks<HandoverTaskStatus> {
   abandon(): void {
     void this.close();
     this.#pool.abandon();
+    this.callbacks.abandon();
   }
 
   /** Schedules a pass over all keys. One that is under way is completed first, or constant changes would starve the last keys. */
@@ -186,8 +199,8 @@ export class KeyTaskRunner<T> implements KeyTasks<HandoverTaskStatus> {
     }
   }
 
-  async #followValues(values: Values<T>): Promise<void> {
-    const { task, runtime } = this.#setup;
+  async #followValues(values: Values<T>, task: ValueTask<T>): Promise<void> {
+    const { runtime } = this.#setup;
     const wait = { signal: this.#closed.signal };
     const keys = new Map<string, Work>();
     let count = 0;
