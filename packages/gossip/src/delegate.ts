@@ -40,7 +40,7 @@ export interface Delegate {
   /** The full state of the application, for a push/pull. Empty: none. */
   localState(isJoin: boolean): Uint8Array;
   /**
-   * Bytes to append to {@link localState} in the answer to a push/pull, which waits for them. Not called for
+   * Bytes to append to {@link localState} in the answer to a push/pull or the join of a lost seed, which wait for them. Not called for
    * `Memberlist.pullState`, so it may use that. Default, or `undefined`: none.
    */
   proxiedState?(isJoin: boolean): Promise<Uint8Array> | undefined;

@@ -21,6 +21,8 @@ export interface Joining {
   /** Whether this member's answers are. */
   readonly isComplete: boolean;
   readonly state?: JoinState;
+  /** Whether a join may reach a sole seed that has restarted. */
+  readonly hasLostSeed?: boolean;
   /** Called before the member listens. */
   attach?(member: JoiningMember): void;
   /** The process at this address may have ended. */

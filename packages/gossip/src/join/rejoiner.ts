@@ -58,6 +58,10 @@ export class Rejoiner implements Disposable {
     });
   }
 
+  get hasLostSeed(): boolean {
+    return this.#soleSeed.mayBeLost;
+  }
+
   onLost(address: Address): void {
     if (this.#isJoiningMissing) this.#soleSeed.onLost(formatAddress(address));
   }

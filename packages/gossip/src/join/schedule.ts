@@ -132,6 +132,10 @@ export class JoinSchedule implements Joining {
     return (this.#hasStarted || this.#isSettled) && this.state.type !== 'unknown';
   }
 
+  get hasLostSeed(): boolean {
+    return this.#rejoiner.hasLostSeed;
+  }
+
   onLost(address: Address): void {
     this.#rejoiner.onLost(address);
   }

@@ -1,4 +1,4 @@
-import { type Random, sleep } from '@ml/runtime';
+import { BoundedMap, type Random, sleep } from '@ml/runtime';
 import { DialError, formatAddress } from '@ml/transport';
 import { JoinError } from '../errors.ts';
 import type { Member } from '../events.ts';
@@ -11,6 +11,9 @@ export const REDIAL_MS = 1000;
 const BACKOFF = { afterMs: 60_000, redialMs: 10_000 };
 /** Each sends the seed a full state, and the first to arrive is enough. */
 const DIALLERS = 3;
+/** Members that were lost this shortly before the seed, or after it, may have crashed with it. Others dial in their place. */
+const TOGETHER_MS = 10_000;
+const MAX_LOSSES = 1000;
 /** Full states for a process that hangs, has left or belongs to another cluster. */
 const MAX_WASTED = 3;
 
@@ -32,11 +35,16 @@ export class SoleSeed {
   readonly #seeds: () => Promise<SeedsByMember>;
   readonly #random: Random;
   readonly #lost = new Set<string>();
+  readonly #lostAt = new BoundedMap<string, number>(MAX_LOSSES);
 
   constructor(options: SoleSeedOptions, seeds: () => Promise<SeedsByMember>) {
     this.#options = options;
     this.#seeds = seeds;
     this.#random = options.runtime.random.fork('sole seed');
+  }
+
+  get mayBeLost(): boolean {
+    return this.#lost.size > 0;
   }
 
   onLost(address: string): void {
@@ -47,6 +55,7 @@ export class SoleSeed {
     const { runtime, signal, members } = this.#options;
     this.#lost.add(address);
     const lostAt = runtime.clock.now();
+    this.#lostAt.set(address, lostAt);
     let waitMs = this.#random.int(REDIAL_MS);
     for (let wasted = 0; wasted < MAX_WASTED; ) {
       await sleep(runtime, waitMs, { signal });
@@ -56,7 +65,7 @@ export class SoleSeed {
       if (seed === undefined || (isLate && seed !== address)) break;
       waitMs =
         isLate && !isLoopbackHost(hostOf(seeds.get(seed) ?? seed)) ? BACKOFF.redialMs : REDIAL_MS;
-      const outcome = this.#rank() < DIALLERS ? await this.#join(seed) : 'skipped';
+      const outcome = this.#rank(lostAt) < DIALLERS ? await this.#join(seed) : 'skipped';
       // A process that has left still answers during its handover.
       const isMember = members().some((member) => addressOf(member) === address);
       if (isMember && (outcome === 'answered' || (outcome === 'skipped' && isLate))) break;
@@ -100,8 +109,10 @@ export class SoleSeed {
   }
 
   /** Among the members of our version, as others may not dial. By port, since members also join the default ports below their own. */
-  #rank(): number {
-    const all = this.#remaining();
+  #rank(seedLostAt: number): number {
+    const all = this.#remaining().filter(
+      (one) => (this.#lostAt.get(addressOf(one)) ?? -Infinity) < seedLostAt - TOGETHER_MS,
+    );
     const self = all.find((member) => this.#options.isOwn?.(addressOf(member)));
     return all.filter(
       ({ name, address, protocol }) =>

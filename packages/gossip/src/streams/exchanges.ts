@@ -104,16 +104,21 @@ export class Exchanges {
       readonly userState?: Uint8Array;
     },
   ): Promise<Uint8Array> {
-    const { core, metrics, runtime, turn } = this.#context;
+    const { core, delegate, metrics, runtime, turn } = this.#context;
+    const joining = userState === undefined ? this.#context.joining : undefined;
     const startedAt = runtime.clock.now();
     const peer = formatAddress(to);
     metrics.pushPullsDialled.inc();
     const what = `a push/pull with ${peer}`;
     // Merges before it closes the stream, which would cost a busy process another turn.
     return await this.#withStream({ to, what, signal, timeoutMs }, async (stream) => {
-      const state = isPullOnly
+      // A restarted seed takes the first state for the cluster's, even if it is an observer's.
+      const proxying = join && joining?.hasLostSeed ? delegate?.proxiedState?.(join) : undefined;
+      const proxied = proxying && (await proxying);
+      const own = isPullOnly
         ? { ...PULL, ...(userState && { userState }) }
         : turn((now) => core.localState(now, join, userState));
+      const state = proxied ? withAppended(own, proxied) : own;
       using _request = this.ownRequests.add(state);
       const answer = await this.#ask(stream, state, peer);
       metrics.pushPullSeconds.observe((runtime.clock.now() - startedAt) / 1000);
@@ -135,7 +140,6 @@ export class Exchanges {
       if (refusal !== undefined) {
         throw new MergeRefusedError(`the state of ${peer} was not merged: ${refusal.text}`);
       }
-      const joining = userState === undefined ? this.#context.joining : undefined;
       joining?.onState();
       if (join && answer.join) joining?.onCompleteAnswer();
       return answer.userState;
@@ -316,4 +320,8 @@ function firstOf(
       for (const link of links) link[Symbol.dispose]();
     },
   };
+}
+
+export function withAppended(state: PushPull, more: Uint8Array): PushPull {
+  return { ...state, userState: concatBytes([state.userState, more]) };
 }

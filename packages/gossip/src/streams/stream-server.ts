@@ -1,6 +1,5 @@
 import { assertNever, TimeoutError } from '@ml/runtime';
 import { closeStream, formatAddress, type Stream } from '@ml/transport';
-import { concatBytes } from '@ml/wire';
 import { CPU_LIMIT_TEXT } from '../core/cpu-budget.ts';
 import { ExchangeError } from '../errors.ts';
 import type { RejectReason } from '../metrics.ts';
@@ -11,7 +10,7 @@ import {
   type StreamMessage,
   type StreamProgress,
 } from '../wire/index.ts';
-import { bytesOf, type ExchangeContext, type Exchanges } from './exchanges.ts';
+import { bytesOf, type ExchangeContext, type Exchanges, withAppended } from './exchanges.ts';
 import { markSender } from './own-requests.ts';
 import { readMessage, type StreamResult, withStreamTimeout } from './stream-io.ts';
 
@@ -205,10 +204,6 @@ export class StreamServer {
   #warn(stream: Stream, err: unknown, message: string): void {
     this.#context.limitedLog.warn({ from: formatAddress(stream.remote), err }, message);
   }
-}
-
-function withAppended(state: PushPull, more: Uint8Array): PushPull {
-  return { ...state, userState: concatBytes([state.userState, more]) };
 }
 
 function reasonOf(error: unknown): RejectReason {

@@ -91,6 +91,17 @@ test('three members dial, less often after a minute, and no more when it is back
   expect([back.memberlist.memberCount, (await during(20_000)).dials]).toEqual([8, 0]);
 });
 
+test.each(['shutdown', 'close'])(
+  'observers that dial a seed after its %s bring it the values',
+  async (stop) => {
+    const { runtime, all, seed, start, read } = await fleet(5, '10.0.0.1');
+    for (const kv of all.slice(1, 4)) kv.observe();
+    await runtime.settle(seed[stop]());
+    await runtime.runFor(10_000);
+    expect(await read(await start(0))).toBe(true);
+  },
+);
+
 test('nobody dials the seed when another member leaves', async () => {
   const { runtime, all, during } = await fleet(3);
   await runtime.settle(all[2].shutdown());
