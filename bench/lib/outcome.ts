@@ -1,4 +1,5 @@
 import { writeFileSync } from 'node:fs';
+import { withMeasuredVersion } from '../../apps/sim/src/node-measured-version.ts';
 import { isQuick } from './quick.ts';
 import { withoutTargets } from './verdict.ts';
 
@@ -14,8 +15,8 @@ export function printResults(text: string): void {
   if (isQuick && line !== null) throw new RangeError(`a figure was not measured: ${line[0]}`);
 }
 
-/** Writes a page of `bench/results`, which is for users and so has no targets. A smoke test prints it instead. */
+/** Writes a page of `bench/results`, with the measured version. It is for users, and so has no targets. A smoke test prints it instead. */
 export function writePage(file: string | URL, text: string): void {
   if (isQuick) printResults(text);
-  else writeFileSync(file, withoutTargets(text));
+  else writeFileSync(file, withMeasuredVersion(withoutTargets(text)));
 }

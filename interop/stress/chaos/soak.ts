@@ -3,6 +3,7 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
+import { withMeasuredVersion } from '../../../apps/sim/src/node-measured-version.ts';
 import { REPOSITORY_DIR } from '../../harness/paths.ts';
 import { buildMemberProgram } from './members.ts';
 import { type ChaosResult, runChaos } from './run.ts';
@@ -28,7 +29,8 @@ const result = await runChaos({
 const failures = failuresOf(result);
 const report = reportOf(result);
 console.log(report);
-if (minutes >= 30) await writeFile(join(REPOSITORY_DIR, 'bench/results/soak.md'), report);
+if (minutes >= 30)
+  await writeFile(join(REPOSITORY_DIR, 'bench/results/soak.md'), withMeasuredVersion(report));
 process.exit(failures.length === 0 ? 0 : 1);
 
 function failuresOf({ lost, wrongDeaths, agreedAfterMs, memory }: ChaosResult): readonly string[] {

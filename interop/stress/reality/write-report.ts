@@ -4,6 +4,7 @@ import { mkdir, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { parseArgs } from 'node:util';
 
+import { withMeasuredVersion } from '../../../apps/sim/src/node-measured-version.ts';
 import { REPOSITORY_DIR } from '../../harness/paths.ts';
 import { type Comparison, compare, comparisonTable, conditionsText } from './comparison.ts';
 import { realityReport } from './report.ts';
@@ -18,7 +19,7 @@ const files = realityReport(comparisons, command);
 for (const { path, text } of files) {
   const file = join(REPOSITORY_DIR, 'bench/results', path);
   await mkdir(dirname(file), { recursive: true });
-  await writeFile(file, text);
+  await writeFile(file, path.endsWith('.md') ? withMeasuredVersion(text) : text);
 }
 
 async function over(nodes: number): Promise<Comparison> {

@@ -1,5 +1,6 @@
 import { appendFileSync, existsSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { withMeasuredVersion } from '../node-measured-version.ts';
 import { runLifeguardCell } from '../studies/lifeguard/experiment.ts';
 import {
   cellKey,
@@ -57,7 +58,9 @@ export const lifeguardCommand: Command = {
     const folder = join(dirname(out), 'images');
     makeFolder('out', folder);
     writeOutput('out', join(folder, 'lifeguard.svg'), lifeguardPlot(counted));
-    writeOutput('out', out, report);
+    const caveat =
+      results === undefined ? '' : 'Runs that were already in the results file can be older.';
+    writeOutput('out', out, withMeasuredVersion(report, caveat));
     return 0;
   },
 };

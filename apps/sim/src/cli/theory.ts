@@ -1,3 +1,4 @@
+import { withMeasuredVersion } from '../node-measured-version.ts';
 import {
   agrees,
   crashFindings,
@@ -36,7 +37,7 @@ export const theoryCommand: Command = {
     ];
     const text = `${INTRODUCTION}\n${sections.map(({ text: part }) => part).join('\n')}`;
     if (out === undefined) stdout(text);
-    else writeOutput('out', out, text);
+    else writeOutput('out', out, withMeasuredVersion(text));
     return sections.every(({ good }) => good) ? 0 : 1;
   },
 };

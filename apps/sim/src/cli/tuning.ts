@@ -2,6 +2,7 @@ import { availableParallelism } from 'node:os';
 import { dirname, join } from 'node:path';
 import { defaultsOf } from '@ml/config';
 import { SimUsageError } from '../errors.ts';
+import { withMeasuredVersion } from '../node-measured-version.ts';
 import type { Conditions } from '../studies/advise/conditions.ts';
 import { measureLadders } from '../studies/tuning/ladders.ts';
 import { tuningPage } from '../studies/tuning/report.ts';
@@ -44,7 +45,7 @@ export const tuningCommand: Command = {
     const folder = join(dirname(out), 'images');
     makeFolder('out', folder);
     for (const [name, svg] of images) writeOutput('out', join(folder, name), svg);
-    writeOutput('out', out, markdown);
+    writeOutput('out', out, withMeasuredVersion(markdown));
     return 0;
   },
 };
