@@ -64,7 +64,7 @@ test('§V: slow members declare healthy ones dead much less often than with plai
   const lifeguard = await falseDeaths(ALL, 3);
   expect(swim).toBeGreaterThan(10);
   expect(lifeguard * 10).toBeLessThan(swim);
-}, 60_000);
+});
 
 describe('§IV-A: the health score', () => {
   test('gets worse up to its limit while a member receives nothing, and recovers after that', async () => {

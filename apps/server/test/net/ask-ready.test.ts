@@ -61,7 +61,7 @@ test.each([
   [['HTTP/1.1 200 OK\r\nContent-Le'], HANGS],
   [['SSH-2.0-OpenSSH_9.2\r\n'], 'the answer is not HTTP'],
   [[null], 'closed without an answer'],
-])('reads the response %#, twice', { timeout: 15_000 }, async (parts, expected) => {
+])('reads the response %#, twice', async (parts, expected) => {
   const server = createTcpServer({ noDelay: true }, (socket) => {
     socket.unref().on('error', () => {});
     socket.on('data', async () => {
@@ -119,9 +119,9 @@ test.for([
   },
 );
 
-test('quotes an error that comes too late, as that of a metastore without a leader', {
-  timeout: 15_000,
-}, async ({ onTestFinished }) => {
+test('quotes an error that comes too late, as that of a metastore without a leader', async ({
+  onTestFinished,
+}) => {
   const replies = [];
   const url = await serve((reply) => replies.push(reply), onTestFinished);
   const ask = nodeAskReady();

@@ -23,7 +23,7 @@ test('a node that joins an HTTP port or a URL logs the cause and the fix', async
       fields: { cause: expect.stringContaining(cause), fix: expect.stringContaining('7946') },
     });
   }
-}, 40_000);
+});
 
 async function open(joinMembers: readonly string[], log = recordingLogger()): Promise<Server> {
   const config = resolveConfig(serverSection, {

@@ -51,7 +51,7 @@ test('servers share a secret by file or environment, keep others out, and never 
     }
   }
   expect(JSON.stringify(log.lines)).not.toContain(SECRET);
-}, 30_000);
+});
 
 test('an unusable secret stops the start, and is not quoted', async () => {
   await expect(start(fileWith(''))).rejects.toThrow('secret is empty; generate one with');

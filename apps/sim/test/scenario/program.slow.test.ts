@@ -12,9 +12,7 @@ const read = (rest: string) =>
 const run = (rest: string): Promise<RunResult> => runScenario(read(rest));
 const found = ({ verdicts }: RunResult) => verdicts.map(({ held, found }) => [held, found]);
 
-test('assertions on the output find a bug, the same way each time', {
-  timeout: 60_000,
-}, async () => {
+test('assertions on the output find a bug, the same way each time', async () => {
   const rest = `
 timeline: [{at: 20s, partition: [node-0, rest], for: 20s}]
 assert:
@@ -34,7 +32,7 @@ assert:
   expect((await run(rest)).traceSha256).toBe(result.traceSha256);
 });
 
-test('the timeline has every verb', { timeout: 60_000 }, async () => {
+test('the timeline has every verb', async () => {
   const result = await run(`
 env: {VERSION: 1}
 timeline:
@@ -63,7 +61,7 @@ assert: [live nodes == 2 at 2s, log lines /version 2/ == 5, members == 2 within 
   expect(up.map(({ name }) => name)).toEqual(['node-6', 'node-7']);
 });
 
-test('a replica that crashes fails the run', { timeout: 60_000 }, async () => {
+test('a replica that crashes fails the run', async () => {
   const result = await run('env: {CRASH: yes}\nassert: [live nodes >= 0]');
   expect(found(result)).toEqual([
     [false, expect.stringMatching(/node-\d crashed: SyntaxError/)],
@@ -71,7 +69,7 @@ test('a replica that crashes fails the run', { timeout: 60_000 }, async () => {
   ]);
 });
 
-test('a fault that hits no replica ends the run', { timeout: 60_000 }, async () => {
+test('a fault that hits no replica ends the run', async () => {
   await expect(run('timeline: [{at: 2s, kill: node-1}, {at: 3s, stop: node-1}]')).rejects.toThrow(
     'timeline.1 (3s stop node-1) cannot happen: it can only apply to node-0, node-2',
   );
@@ -99,7 +97,7 @@ test.each([
   );
 });
 
-test('a timeline blocks and silences connections', { timeout: 60_000 }, async () => {
+test('a timeline blocks and silences connections', async () => {
   const result = await run(`
 timeline:
   - {at: 5s, silence_connections: {nodes: node-0, direction: send}}

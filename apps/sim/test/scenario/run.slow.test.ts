@@ -138,7 +138,7 @@ describe('a report of a death is checked against what the scenario did', () => {
 });
 
 describe('the timeline', () => {
-  test('can apply every action to full nodes', { timeout: 60_000 }, async () => {
+  test('can apply every action to full nodes', async () => {
     const result = await run(`
 description: everything
 nodes: [{count: 3, name: a, zone: z1}, {count: 3, name: b, zone: z2}]

@@ -85,7 +85,7 @@ test('without the secret a process can neither join, read nor write', async () =
   await using colleague = await member({ secret, join });
   expect(await colleague.map('flags').get('inside')).toBe(true);
   expect(await reportsFor(join, secret)).toHaveLength(2);
-}, 60_000);
+});
 
 test.each([
   ['with a secret shows nothing', newSecret(), []],
@@ -133,4 +133,4 @@ test('an open cluster moves to a secret and rotates it, one member at a time', a
     running = newer;
   }
   await running.close();
-}, 60_000);
+});

@@ -45,7 +45,6 @@ const patiently = { timeout: 20_000 };
 
 test.each(['dskit', 'hashicorp'] as const)(
   'broadcasts of any size that are relayed reach all members on the network %s',
-  { timeout: 30_000 },
   async (network) => {
     // The origin sends each message to one member, once.
     const gossip = {
@@ -75,9 +74,7 @@ test.each(['dskit', 'hashicorp'] as const)(
   },
 );
 
-test('text and buffers of any kind are sent as their bytes, also from inside onMessage', {
-  timeout: 30_000,
-}, async () => {
+test('text and buffers of any kind are sent as their bytes, also from inside onMessage', async () => {
   const received: string[] = [];
   const onMessage = (bytes: Uint8Array) => void received.push(textOf(bytes));
   await using a = await joinMemberlist({ ...local, onMessage, meta: () => 'rôle' });

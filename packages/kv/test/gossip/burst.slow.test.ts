@@ -12,7 +12,6 @@ test.each([
   { members: 9, writers: 1, writes: 40, bytes: 3000, loss: 0, withinMs: 3000 },
 ])(
   'gossip alone spreads a burst over UDP: %j',
-  { timeout: 30_000 },
   async ({ members, writers, writes, bytes, loss, withinMs }) => {
     const link = { latencyMs: [0.5, 2], loss } as const;
     const c = new TestCluster(1, { mode: 'datagram', maxPacketBytes: 1400, link });

@@ -141,15 +141,10 @@ const withoutTombstones = {
 
 const SEEDS = Array.from({ length: Number(process.env.ML_HISTORIES ?? 12) }, (_, at) => at + 1);
 
-test.each(SEEDS)(
-  'history %i loses no saved write and undoes no delete',
-  { timeout: 120_000 },
-  (seed) => history(seed),
-);
+test.each(SEEDS)('history %i loses no saved write and undoes no delete', (seed) => history(seed));
 
 test.each(['forgets tombstones', 'skips absent keys', 'gets, then sets'] as const)(
   'the oracle catches a member that %s',
-  { timeout: 120_000 },
   async (fault) => {
     const all = async () => {
       for (const seed of SEEDS) await history(seed, fault);

@@ -30,4 +30,4 @@ test('one stream carries 2 GiB to a slow reader in constant memory', async () =>
   await stream.closeWrite();
   for await (const _ of stream.source);
   expect(readBytes).toBe(2048 * MIB);
-}, 120_000);
+});

@@ -27,9 +27,7 @@ function start(argv: readonly string[]): ChildProcessWithoutNullStreams {
   return spawn(process.execPath, ['--conditions=@ml/source', '--import', loader, MAIN, ...argv]);
 }
 
-test('Ctrl-C ends a run with code 130, and the reports cover the time until then', {
-  timeout: 120_000,
-}, async () => {
+test('Ctrl-C ends a run with code 130, and the reports cover the time until then', async () => {
   const folder = await mkdtemp(join(tmpdir(), 'ml-sim-'));
   try {
     const paths = {

@@ -49,7 +49,6 @@ async function rollOut(seed: number, isGated: boolean): Promise<readonly string[
 
 test.each(SEEDS)(
   'gated rollout %i of all v2 components completes, and fails no request',
-  { timeout: 120_000 },
   async (seed) => {
     expect(await rollOut(seed, true)).toEqual([]);
   },

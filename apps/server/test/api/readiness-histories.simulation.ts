@@ -73,7 +73,6 @@ async function play(layout: keyof typeof LAYOUTS, seed: number, flags: string[] 
 
 test.each(Object.keys(LAYOUTS).flatMap((layout) => SEEDS.map((seed) => [layout, seed])))(
   '%s, history %i: no verdict is wrong for more than 10 s',
-  { timeout: 120_000 },
   async (layout, seed) => {
     const { outages, ...wrong } = await play(layout, seed);
     expect(outages).toBeGreaterThan(0);
@@ -85,6 +84,6 @@ test.each([
   ['work', '-product.probe-ready=false', 1],
   ['fail', '-product.behind-service=true', 2],
   ['unknown', '-product.behind-service=false', 1],
-])('a wrong "%s" is caught, as with %s', { timeout: 120_000 }, async (state, flag, seed) => {
+])('a wrong "%s" is caught, as with %s', async (state, flag, seed) => {
   expect((await play('single binaries', seed, [flag]))[state]).toBeGreaterThan(10_000);
 });

@@ -25,4 +25,4 @@ test('the histories catch a watcher that is an ordinary replica', async () => {
     if (!isDeepStrictEqual(await podsOf(seed, ['replica']), await podsOf(seed, []))) caught++;
   }
   expect(caught).toBeGreaterThanOrEqual(3);
-}, 60_000);
+});

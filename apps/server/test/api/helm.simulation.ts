@@ -134,9 +134,7 @@ test('the members of our own manifest are safe to restart', async () => {
   ).toBe(200);
 });
 
-test('the gate takes every component through a rollout, and waits for each pod', {
-  timeout: 120_000,
-}, async () => {
+test('the gate takes every component through a rollout, and waits for each pod', async () => {
   await using cluster = await installChart();
   for (const [component, keys] of Object.entries(RINGS)) {
     const pods = podsOf(component);
