@@ -61,3 +61,15 @@ test.each(['close', 'shutdown'])(
     expect(runtime.pendingEvents).toBe(0);
   },
 );
+
+test("a sole seed that restarts stays ready when its predecessor's tombstone arrives", async () => {
+  const { runtime, grow, start, during } = cluster();
+  const [first] = await grow(3);
+  // Each write is stamped a second later, so the tombstone is ahead of the clock.
+  for (const isReadOnly of [true, false, true, false])
+    await first.ring.lifecycler.changeReadOnly(isReadOnly);
+  await runtime.settle(first.kv.shutdown());
+  const { ring } = await start(1, seeds(1));
+  await during(4000, async () => expect(await ring.waitingFor()).toBeUndefined());
+  expect(ring.ring.instances).toHaveLength(3);
+});

@@ -104,7 +104,9 @@ export class OwnEntry {
 
   /** Takes an entry with our id that a peer has sent, whether or not the merge accepts it. */
   onReceived(entry: InstanceDesc): void {
-    if (this.#rival.receive(entry) && this.isInRing)
+    // A seed that restarts registers before it hears that its previous process has left, and that can erase it.
+    const isErased = isEarlierTombstone(entry, this.#entry) && !this.givesWay;
+    if ((this.#rival.receive(entry) || isErased) && this.isInRing)
       this.#heartbeatNow('writing the heartbeat failed');
     this.#reportRival();
   }
@@ -408,6 +410,12 @@ export class OwnEntry {
       this.#storedTokens = tokens;
     });
   }
+}
+
+/** Whether it ends another registration of the id, and yet wins the merge. */
+function isEarlierTombstone(received: InstanceDesc, own: InstanceDesc): boolean {
+  const wins = received.state === 'LEFT' && received.heartbeatUnixS >= own.heartbeatUnixS;
+  return wins && received.registeredUnixS !== own.registeredUnixS;
 }
 
 function isSame(known: InstanceDesc, entry: InstanceDesc): boolean {
