@@ -6,6 +6,7 @@ import { joinPairs, splitPairs } from '../src/codecs/full-state.ts';
 import { decodeKeyValuePair, encodeKeyValuePair } from '../src/codecs/key-value-pair.ts';
 import { KvDelegate } from '../src/gossip/delegate.ts';
 import { memberlistKvDefaults } from '../src/gossip/options.ts';
+import { Sync } from '../src/gossip/sync.ts';
 import { jsonLww, LwwMap } from '../src/index.ts';
 import { kvMetrics } from '../src/metrics.ts';
 import { usageStatsCodec, versionsCodec } from '../src/pyroscope.ts';
@@ -16,7 +17,6 @@ import {
   encodeDirectPair,
   encodeVectorMessage,
 } from '../src/sync/messages.ts';
-import { Sync } from '../src/sync/sync.ts';
 import { fromHex } from '../test/support/bytes.ts';
 import { vectorFile } from '../test/support/vectors.ts';
 

@@ -2,6 +2,7 @@ import { hostOf, isLoopbackHost } from '@ml/gossip/join';
 import { NODE_STATE, type PushPull } from '@ml/gossip/wire';
 import type { Runtime } from '@ml/runtime';
 import { type Address, formatAddress, formatIp, type Transport } from '@ml/transport';
+import { type Answer, askForState } from '../member/question.ts';
 import { clockProblem, heartbeatsIn } from './clocks.ts';
 import type { Check, Diagnosis } from './diagnosis.ts';
 import type { DialBack } from './dial-back.ts';
@@ -17,7 +18,6 @@ import {
   unreachableMember,
   wrongPort,
 } from './problems.ts';
-import { type Answer, askForState } from './question.ts';
 import { identify, type Probe, type Service, serviceOf } from './service.ts';
 import { type Names, targetsOf } from './targets.ts';
 

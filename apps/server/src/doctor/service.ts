@@ -1,19 +1,12 @@
-import { encodeStreamMessage, labelHeader, MESSAGE_CODE, type PushPull } from '@ml/gossip/wire';
+import { encodeStreamMessage, labelHeader, MESSAGE_CODE } from '@ml/gossip/wire';
 import type { Address } from '@ml/transport';
+import { QUESTION } from '../member/question.ts';
 
 /** Opens a connection, writes the bytes, and resolves to the first bytes of the answer; to none on a timeout. */
 export type Probe = (to: Address, bytes: Uint8Array) => Promise<Uint8Array>;
 
 /** What listens at a port that does not answer as a member should. */
 export type Service = 'http' | 'tls' | 'plainGossip' | 'foreign' | 'silent';
-
-/** Asks for the state of a member without bringing one: nothing changes there. */
-export const QUESTION: PushPull = {
-  type: 'pushPull',
-  join: false,
-  records: [],
-  userState: new Uint8Array(0),
-};
 
 const HTTP_REQUEST = new TextEncoder().encode('GET / HTTP/1.0\r\n\r\n');
 /** What a gossip port of ml-server answers to an HTTP request. */

@@ -9,7 +9,7 @@ import {
   parseAddress,
   type Transport,
 } from '@ml/transport';
-import { askForState } from '../doctor/question.ts';
+import { askForState } from './question.ts';
 import { isProducts } from './shared-settings.ts';
 
 const LOOKUP_LIMIT_MS = 2000;

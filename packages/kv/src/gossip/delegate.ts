@@ -9,11 +9,11 @@ import { MAX_KEY_BYTES } from '../store/key.ts';
 import { OpaquePairs } from '../store/opaque-pairs.ts';
 import type { KvStore, ReceivedPair } from '../store/store.ts';
 import { DIRECT_PAIR_FIELD, decodeDirectPair, isSyncMessage } from '../sync/messages.ts';
-import type { Sync } from '../sync/sync.ts';
 import { type LateCodecs, RING_CODEC_ID } from './late-codecs.ts';
 import { MergeQueue, type MergeQueueOptions } from './merge-queue.ts';
 import type { Observer } from './observer.ts';
 import { RecentMessages } from './recent-messages.ts';
+import type { Sync } from './sync.ts';
 
 const MINUTE_MS = 60_000;
 /** Unknown codecs that are named in the log. */

@@ -23,7 +23,6 @@ import { KvOptionsError } from '../errors.ts';
 import { type KvMetrics, kvMetrics } from '../metrics.ts';
 import { KvStore } from '../store/store.ts';
 import { announcingSync } from '../sync/protocol.ts';
-import { Sync } from '../sync/sync.ts';
 import { VALUES_KEY, valuesCodec } from '../values/codec.ts';
 import { MemberValues } from '../values/member-values.ts';
 import { TombstoneHorizon } from '../values/tombstone-horizon.ts';
@@ -38,6 +37,7 @@ import { type KvState, Lifecycle } from './lifecycle.ts';
 import { Observer } from './observer.ts';
 import type { AllKvOptions, KvEvent } from './options.ts';
 import { areAbandoned, PropagationTracker } from './propagation-tracker.ts';
+import { Sync } from './sync.ts';
 
 /** Two seconds to connect and two for the exchange, as in dskit. */
 const ATTEMPT_LIMIT_MS = 4000;

@@ -16,7 +16,7 @@ import { LifecyclerClosedError } from '../lifecycle/errors.ts';
 import type { OwnEntry } from '../lifecycle/own-entry.ts';
 import type { Lifecycler } from '../lifecycle/types.ts';
 import { RingOptionsError } from '../lookup/errors.ts';
-import { Write } from '../lookup/operation.ts';
+import { Reporting, Write } from '../lookup/operation.ts';
 import type { OwnerTable } from '../lookup/owner-table.ts';
 import { RingDesc } from '../model/desc.ts';
 import type { InstanceDesc } from '../model/instance.ts';
@@ -146,6 +146,7 @@ export class FollowedRing implements JoinedRing {
       name,
       runtime: this.#kv.runtime,
       ring: this.ring,
+      hasExpired: (addr) => hasExpired(this.ring, addr),
       instanceId: member.lifecycler.entry.id,
       channel: this.#kv.taskChannel,
       siblings: this.#tasks,
@@ -333,4 +334,9 @@ export class FollowedRing implements JoinedRing {
       owners.tableWithout(lifecycler.entry.id).ownerOf(placeOf(key, this.#ids));
     await warmUp.run({ willOwn, currentOwner }, signal);
   }
+}
+
+function hasExpired(ring: WatchedRing, addr: string): boolean {
+  const isThere = (instance: InstanceDesc): boolean => instance.addr === addr;
+  return ring.instances.some(isThere) && !ring.getAllHealthy(Reporting).instances.some(isThere);
 }

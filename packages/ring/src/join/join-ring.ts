@@ -1,4 +1,3 @@
-import { KvClosedError } from '@ml/kv';
 import { meteredKv } from '@ml/kv/clients';
 import { asRegisterer, noMetrics, registererOf, withMetricPrefix } from '@ml/metrics';
 import { Deferred, untilAborted, withoutUndefined } from '@ml/runtime';
@@ -11,7 +10,7 @@ import {
 import { createAutoForget } from '../lifecycle/auto-forget.ts';
 import { startBasicLifecycler } from '../lifecycle/basic.ts';
 import { type ClassicLifecyclerOptions, startClassicLifecycler } from '../lifecycle/classic.ts';
-import { JoinRingError } from '../lifecycle/errors.ts';
+import { JoinRingError, LifecyclerClosedError } from '../lifecycle/errors.ts';
 import type { OwnEntry, Withholding } from '../lifecycle/own-entry.ts';
 import { derivedTokenGenerator } from '../lifecycle/token-generator.ts';
 import type { Lifecycler } from '../lifecycle/types.ts';
@@ -133,7 +132,7 @@ export async function joinRing(
     hasEnded = () => lifecycler.entry.state === 'LEAVING';
     const own = await created.promise;
     if (own.phases.hasReached('stopped'))
-      throw new JoinRingError(name, { cause: new KvClosedError() });
+      throw new JoinRingError(name, { cause: new LifecyclerClosedError(name) });
     const joined = new FollowedRing(ring, kv, { lifecycler, warmUp, metrics, own, callbacks });
     void guard?.watch((reason) => joined.leaveBecause(reason));
     return joined;

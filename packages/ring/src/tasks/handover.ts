@@ -10,9 +10,7 @@ import {
   type Runtime,
 } from '@ml/runtime';
 import { RingOptionsError } from '../lookup/errors.ts';
-import { Reporting } from '../lookup/operation.ts';
 import { REFUSAL } from '../option-rules.ts';
-import type { Ring } from '../reader/ring.ts';
 import type { TaskMetrics } from './metrics.ts';
 import { shortKey } from './report.ts';
 import type { HandoverOptions, HandoverTaskStatus } from './types.ts';
@@ -39,7 +37,9 @@ const PASSED_OVER = {
 };
 
 export interface HandoverSetup {
-  readonly ring: Ring;
+  readonly ring: { readonly name: string; readonly key: string };
+  /** Whether the ring has an instance at this `host:port`, but no healthy one. */
+  readonly hasExpired: (addr: string) => boolean;
   readonly runtime: Runtime;
   readonly metrics: TaskMetrics;
   readonly channel: TaskChannel | undefined;
@@ -93,14 +93,14 @@ export class Handover {
   }
 
   #hold(key: string): HeldKey {
-    const { ring, metrics } = this.#setup;
+    const { ring, metrics, hasExpired } = this.#setup;
     const { name = '', timeoutMs = DEFAULT_TIMEOUT_MS, checkpointPrefix } = this.#options;
     const passedOver = new Set<string>();
     const hold = this.#channel.hold({
       key: `${ring.key}\n${name}\n${shortKey(key)}`,
       checkpointKey: checkpointPrefix === undefined ? '' : checkpointPrefix + shortKey(key),
       timeoutMs,
-      hasExpired: (addr) => hasExpired(ring, addr),
+      hasExpired,
       onHeldBy: (member) => {
         const text = 'a task waits until another member has released its key';
         this.#log.info({ ring: ring.name, key, member }, text, member);
@@ -116,9 +116,4 @@ export class Handover {
     this.#keys.set(key, held);
     return held;
   }
-}
-
-function hasExpired(ring: Ring, addr: string): boolean {
-  const isThere = (instance: { readonly addr: string }): boolean => instance.addr === addr;
-  return ring.instances.some(isThere) && !ring.getAllHealthy(Reporting).instances.some(isThere);
 }

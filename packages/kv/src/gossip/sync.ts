@@ -1,9 +1,9 @@
 import type { MemberEvent } from '@ml/gossip';
+import { SyncChannel, type SyncChannelOptions } from '../sync/channel.ts';
+import { DigestExchange } from '../sync/digest-exchange.ts';
+import { Vectors, type VectorsOptions } from '../sync/vectors.ts';
 import type { TaskParts } from '../tasks/handover-exchange.ts';
 import { type OpenTaskChannel, openTaskChannel } from '../tasks/task-channel.ts';
-import { SyncChannel, type SyncChannelOptions } from './channel.ts';
-import { DigestExchange } from './digest-exchange.ts';
-import { Vectors, type VectorsOptions } from './vectors.ts';
 
 /** The protocols that a store speaks beside dskit's, with the members that announce them. K-80 */
 export class Sync implements Disposable {

@@ -1,7 +1,14 @@
 import { encodeStreamMessage, labelHeader, type PushPull, StreamDecoder } from '@ml/gossip/wire';
 import { MlError, type Runtime } from '@ml/runtime';
 import { type Address, DialError, type Stream, type Transport } from '@ml/transport';
-import { QUESTION } from './service.ts';
+
+/** Asks for the state of a member without bringing one: nothing changes there. */
+export const QUESTION: PushPull = {
+  type: 'pushPull',
+  join: false,
+  records: [],
+  userState: new Uint8Array(0),
+};
 
 const DIAL_LIMIT_MS = 4000;
 const ANSWER_LIMIT_MS = 4000;
