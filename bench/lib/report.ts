@@ -1,7 +1,7 @@
 import { cpus, loadavg, totalmem } from 'node:os';
 import { missTarget, printResults, writePage } from './outcome.ts';
 import { type PairResult, row, tableHead } from './pair.ts';
-import { type StatedLimit, verdict } from './verdict.ts';
+import { type Figure, verdict } from './verdict.ts';
 
 export interface Report {
   readonly title: string;
@@ -28,16 +28,7 @@ function head({ title, command, peers }: Pick<Report, 'title' | 'command' | 'pee
   ];
 }
 
-/** A figure and what is promised of it. */
-export interface Figure {
-  readonly what: string;
-  readonly unit: string;
-  readonly value: number;
-  readonly atMost?: number;
-  readonly atLeast?: number;
-  /** Where the manual tells users that this target can be missed. */
-  readonly limit?: StatedLimit | undefined;
-}
+export type { Figure };
 
 /** Prints figures and writes them to `bench/results/<name>.md`. The process ends with 1 when a promise is not kept. */
 export function writeFigures(

@@ -23,3 +23,14 @@ const LAST_TWO_CELLS = /([^|\n]*\|){2}$/gm;
 export function withoutTargets(text: string): string {
   return text.replace(TABLE_WITH_TARGETS, (table) => table.replace(LAST_TWO_CELLS, ''));
 }
+
+/** A figure and what is promised of it. */
+export interface Figure {
+  readonly what: string;
+  readonly unit: string;
+  readonly value: number;
+  readonly atMost?: number;
+  readonly atLeast?: number;
+  /** Where the manual tells users that this target can be missed. */
+  readonly limit?: StatedLimit | undefined;
+}

@@ -2,7 +2,7 @@ import { deepStrictEqual } from 'node:assert';
 import { promRegisterer } from '@ml/metrics/prom';
 import { Counter, Histogram, Registry } from 'prom-client';
 import { sized } from '../../lib/quick.ts';
-import type { Figure } from '../../lib/report.ts';
+import type { Figure } from '../../lib/verdict.ts';
 
 type Labels = Record<string, string>;
 type Use = (labels: Labels) => void;
