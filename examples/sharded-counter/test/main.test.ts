@@ -57,7 +57,8 @@ beforeAll(async () => {
       Array.from({ length: 30 }, async (_, i) => (await ask(at, `${i}-probe`, 'POST')).owner),
     );
   const counts = () => Promise.all([0, 1, 2].map(async (at) => new Set(await ownersAt(at)).size));
-  await expect.poll(counts, { timeout: 50_000 }).toEqual([3, 3, 3]);
+  while ((await counts()).some((count) => count < 3))
+    await new Promise((resolve) => setTimeout(resolve, 200));
 }, 60_000);
 
 afterAll(async () => {

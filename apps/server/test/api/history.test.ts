@@ -219,6 +219,7 @@ test('the OpenAPI document describes every path', async () => {
       '/owners',
       '/safe-to-restart',
       '/forget',
+      '/tasks',
       '/product',
       '/journal',
       '/series',

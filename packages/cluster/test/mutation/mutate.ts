@@ -15,6 +15,12 @@ function testsOf(file: string): readonly string[] {
   return [`cluster/test/${feature === 'consensus' ? 'jobs' : feature}/core/`];
 }
 
+/** The exhaustive search of the membership lease is a simulation. */
+const projectsOf = (file: string) => [
+  '--project=unit',
+  ...(file.startsWith('liveness/') ? ['--project=simulation'] : []),
+];
+
 const [only = ''] = process.argv.slice(2);
 for (const [file, rules] of Object.entries(RULES)) {
   const path = new URL(`../../src/${file}`, import.meta.url);
@@ -22,7 +28,7 @@ for (const [file, rules] of Object.entries(RULES)) {
   for (const [rule, code, without] of rules.filter(([name]) => name.includes(only))) {
     try {
       writeFileSync(path, source.replace(code, without));
-      const args = ['vitest', 'run', '--project', 'unit', '--bail', '1', ...testsOf(file)];
+      const args = ['vitest', 'run', ...projectsOf(file), '--bail', '1', ...testsOf(file)];
       const env = { ...process.env, NO_COLOR: '1' };
       const { stderr } = spawnSync('npx', args, { encoding: 'utf8', env });
       const [, failed] = /FAIL.*\.test\.ts > (.*)/.exec(stderr) ?? [];

@@ -59,7 +59,7 @@ test('Ctrl-C ends a run with code 130, and the reports cover the time until then
     const [code, signal] = await closed;
     expect([code, signal], err).toEqual([130, null]);
     expect(out).toMatch(
-      /\ninterrupted at .*\npartial: 1 of 1 assertions held\nok .*\nvirtual time /,
+      /^interrupted at .*\npartial: 1 of 1 assertions held\nok (.*\n)+virtual time /,
     );
     expect(out).toMatch(/\ntrace sha256 [0-9a-f]{64}\n$/);
     const result: unknown = JSON.parse(await readFile(paths.json, 'utf8'));
