@@ -17,7 +17,7 @@ tests_of() {
 # Prints a line for each job: its part, its lane, and the job. Each folder of interop/ is a part.
 #   first:      before anything is prepared, as `npm test` must need only Node and npm
 #   background: needs CPU time but no real clock, so it takes what the other jobs leave
-#   queue:      real processes, which mostly wait
+#   queue:      real processes, which mostly wait; and tools that are silent until they end
 #   alone:      asserts real times, so nothing runs beside it
 all_jobs() {
   echo unit first unit_tests
@@ -26,7 +26,7 @@ all_jobs() {
     echo simulations background fresh_seeds
     bench/quick.sh | awk '!/kubernetes/ { print "benchmarks queue", $0 }'
   else
-    echo static background static_checks
+    echo static queue static_checks
     echo simulations background simulations
     echo unit queue socket_tests
     echo packaging queue tarballs

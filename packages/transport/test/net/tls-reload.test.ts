@@ -98,7 +98,12 @@ test('a slow handshake does not outlast the removal of its CA', async () => {
   onTestFinished(() => void client.on('error', () => {}).destroy());
   await once(raw, 'readable');
   await member.reload({ ca: root.cert });
-  await new Promise((closed) => raw.on('data', (chunk) => socket.push(chunk)).resume().on('close', closed));
+  await new Promise((closed) =>
+    raw
+      .on('data', (chunk) => socket.push(chunk))
+      .resume()
+      .on('close', closed),
+  );
   expect(member.messages()).toEqual([IN_USE, expect.stringContaining('no longer trusted')]);
 });
 
