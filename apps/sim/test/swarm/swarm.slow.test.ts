@@ -69,7 +69,8 @@ describe('the canaries', () => {
       nodes: ['main-0', 'main-1', 'main-2', 'main-3'].map((name) => ({
         name,
         cluster: 'main',
-        config: {},
+        // So that LEAVING is gossiped. An entry that stayed ACTIVE would fail the check of lookups first.
+        config: { ring: { final_sleep: '1s' } },
       })),
       timeline: [{ at: '15s', stop: ['main-1'] }],
     };
