@@ -40,7 +40,10 @@ test('npm test and npm start work in a clone', { timeout: 1_800_000 }, async () 
   expect(output).toMatch(/\n\d{4,} passed, 0 failed.*\n$/);
   expect(output.split('\n').length, output).toBeLessThan(50);
   await using terminals = await Terminals.in(clone);
-  const start = await terminals.start(`PATH='${PATH}' npm start`, 0);
+  const start = await terminals.start(
+    `PATH='${PATH}' npm_config_ignore_scripts=false npm start`,
+    0,
+  );
   await start.line(/^http:\/\/127\.0\.0\.1:4040\/ui\/$/, 400_000);
   expect(await terminals.run('curl --fail http://127.0.0.1:4040/ui/')).toContain('<html');
 });
