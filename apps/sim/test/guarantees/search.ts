@@ -143,6 +143,8 @@ export async function guaranteeSearch(
       await started;
       await sim.advance(calmMs);
       if ('FIRST_PORT' in env) await restartInTurn(sim, seed);
+      // The schedule's changes all fall into faults, which excuse an overlap of tasks.
+      else if (env.HANDOVER && replicas <= 5) await sim.deploy().then(() => sim.advance(calmMs));
       await live(sim);
       const lines = [...violations].map(([rule, { text }]) => `[${rule.text}] ${text}`);
       if (lines.length > 0) throw new Error(lines.join('\n'));

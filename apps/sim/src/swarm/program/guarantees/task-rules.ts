@@ -24,8 +24,7 @@ export const TASK_RULES: readonly Rule[] = [
     for (const key of dueKeys(ready, workers)) {
       const count = workers.reduce((sum, { counts }) => sum + (counts.get(key) ?? 0), 0);
       if (count > 1) yield wrong(`${key} had several tasks`, limitMs);
-      else if (lacksTask(key, ready, workers))
-        yield wrong(`${key} had no task`, limitMs + consentMs(group, network));
+      else if (lacksTask(key, ready, workers)) yield gapOf(key, limitMs, workers, network);
     }
   }),
   taskRule(
@@ -140,17 +139,27 @@ function hasFault({ workers, crashed }: TaskGroup, network: Connectivity): boole
 }
 
 /** A member that has closed without leaving stays listed, and is silent. So is one whose connections are being replaced. */
-function consentMs({ workers }: TaskGroup, network: Connectivity): number {
-  const isDelayed = workers.some(
+function gapOf(
+  key: string,
+  limitMs: number,
+  workers: readonly Worker[],
+  network: Connectivity,
+): Finding {
+  const delayed = workers.find(
     ({ member, waiting }) =>
-      waiting.size > 0 &&
+      waiting.has(key) &&
       network.processes.some(
         (other) =>
           lists(member, other) &&
           (other.owner.ending !== undefined || network.isResending(member, other)),
       ),
   );
-  return isDelayed ? SILENCE_MS : 0;
+  if (delayed === undefined) return wrong(`${key} had no task`, limitMs);
+  // The owner is part of the text, so that a further move starts the time anew.
+  return wrong(
+    `${key} had no task while ${delayed.id} waited for a silent member`,
+    limitMs + SILENCE_MS,
+  );
 }
 
 /** The keys that all instances were given. With `balance`, one that differs can misplace any other, so then none is due. */
