@@ -21,19 +21,22 @@ beforeAll(async () => {
   [dev, browser] = started;
   for (const resource of started) cleanup.use(resource);
   node = dev.nodes[0] ?? expect.fail('the cluster has no node');
-  await eventually(
-    async () => {
-      for (const { url } of dev.nodes) {
-        expect([...(await ringStates(url))]).toEqual(ALL.map((id) => [id, 'ACTIVE']));
-      }
-    },
-    { what: 'all instances are ACTIVE on every page', withinMs: 20_000 },
-  );
+  await seeInstances(ALL);
 }, BUILD_LIMIT_MS);
 
 afterAll(async () => {
   await cleanup[Symbol.asyncDispose]();
 });
+
+async function seeInstances(ids: readonly string[]): Promise<void> {
+  await eventually(
+    async () => {
+      for (const { url } of dev.nodes)
+        expect([...(await ringStates(url))]).toEqual(ids.map((id) => [id, 'ACTIVE']));
+    },
+    { what: `${ids.join(', ')} are ACTIVE on every page`, withinMs: 90_000 },
+  );
+}
 
 /** Texts of the cells of one column, head cells included, in the first table. */
 async function column(watched: WatchedPage, index: number): Promise<readonly string[]> {
@@ -83,6 +86,8 @@ describe.each([
   });
 
   test('the page forgets a live instance only when told twice, and its next heartbeat undoes that', async () => {
+    await using added = await dev.addNode();
+    await seeInstances([...ALL, 'dev-4']);
     const watched = await browser.open({ javaScriptEnabled });
     const ring = `${node.url}/ring`;
     await watched.page.goto(ring);
@@ -91,18 +96,25 @@ describe.each([
       await watched.page.getByRole('button', { name }).click();
       return (await answer).status();
     };
-    expect(await post('Forget dev-3')).toBe(409);
-    expect([...(await ringStates(node.url)).keys()]).toEqual(ALL);
+    expect(await post('Forget dev-4')).toBe(409);
+    expect((await ringStates(node.url)).has('dev-4')).toBe(true);
+    // Or its next heartbeat could come before the page has loaded.
+    added.pause();
     expect(await post('Forget it anyway')).toBe(302);
     await watched.page.waitForLoadState();
     expect(watched.page.url().replace(/#$/, '')).toBe(ring);
-    expect(await column(watched, 1)).toEqual(['dev-1', 'dev-2']);
+    expect(await column(watched, 1)).toEqual(ALL);
+    added.resume();
+    await seeInstances([...ALL, 'dev-4']);
+    await added.stop();
     await eventually(
       async () => {
-        expect([...(await ringStates(node.url)).keys()]).toEqual(ALL);
+        await watched.page.goto(`${node.url}/memberlist`);
+        expect(await column(watched, 1)).toHaveLength(ALL.length);
       },
-      { what: 'dev-3 has come back' },
+      { what: 'dev-4 has left', withinMs: 60_000 },
     );
+    await seeInstances(ALL);
     expectQuiet({
       ...watched,
       complaints: watched.complaints.filter((line) => !/ 409 /.test(line)),
