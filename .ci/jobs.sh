@@ -101,9 +101,9 @@ simulations() {
   local tests
   mapfile -t tests < <(tests_of '*.simulation.ts')
   step 'simulations' pnpm run test:simulations "${tests[@]}"
-  step 'fuzzing: 2 s for each target' pnpm run fuzz all --seconds 2 --seed 1
   step 'one trace on Node 20, 22 and 24' same_trace steady
   at full || return 0
+  step 'fuzzing: 2 s for each target' pnpm run fuzz all --seconds 2 --seed 1
   step 'one trace of a program' same_trace apps/sim/test/program/programs/counters.mjs --html /dev/null
   step 'scenario big-ring' ml-sim run big-ring
   step 'swarm: 20 fixed seeds' ml-sim swarm --seeds 20 --workers 2

@@ -10,7 +10,7 @@ const SAMPLE = [
   'localhost / joinCluster',
   'Service with unready pods / sidecar',
 ];
-const cells = CELLS.filter(({ title }) => !process.env.ML_SAMPLE_SET_UPS || SAMPLE.includes(title));
+const cells = CELLS.filter(({ title }) => !process.env.ML_SAMPLE || SAMPLE.includes(title));
 
 let runCell: Awaited<ReturnType<typeof prepareMatrix>>;
 beforeAll(async () => {

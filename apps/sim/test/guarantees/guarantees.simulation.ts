@@ -38,8 +38,14 @@ const SEEDS = [
   ...Array.from({ length: 8 }, (_, at) => FIRST_DEPLOY_SEED + at),
   ...REGRESSIONS,
 ];
+/** For CI's quick level: two seeds of each kind. */
+const SAMPLE = [1, FIRST_MIXED_SEED, FIRST_TASK_SEED, FIRST_DEPLOY_SEED].flatMap((first) => [
+  first,
+  first + 1,
+]);
+const seeds = process.env.ML_SAMPLE ? SAMPLE : SEEDS;
 
-test.each(SEEDS)('members, the store and rings keep their guarantees: seed %i', async (seed) => {
+test.each(seeds)('members, the store and rings keep their guarantees: seed %i', async (seed) => {
   using search = await guaranteeSearch({ firstSeed: seed, seeds: 1 });
   const found = await search.explorer.run(search.explorer.whole(seed));
   expect(found && errorMessage(found.error)).toBeUndefined();
