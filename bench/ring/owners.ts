@@ -8,30 +8,36 @@ import type { Measured } from './workers/owners.ts';
 
 const KEYS = sized(100_000, 2000);
 const INSTANCES = 50;
+const LOOKUP_SIZES = sized([3, 10, 30, INSTANCES, 200], [3]);
 const PEERS = ['consistent-hash', 'hashring'];
 
-function measure(what: 'lookups' | 'tasks'): (name: string) => ReturnType<typeof spread> {
-  const args = workerArgs('ring/workers/owners', what, `${INSTANCES}`, `${KEYS}`);
+function measure(
+  what: 'lookups' | 'tasks',
+  size: number,
+): (name: string) => ReturnType<typeof spread> {
+  const args = workerArgs('ring/workers/owners', what, `${size}`, `${KEYS}`);
   const measured: Measured = JSON.parse(execFileSync(process.execPath, args, { encoding: 'utf8' }));
   return (name) => spread(measured[name] ?? []);
 }
 
+function lookupFigures(size: number): Figure[] {
+  const lookups = measure('lookups', size);
+  const figure = (call: string, name: string): Figure => ({
+    what: `${size} instances: ${call}(string) of ${name}`,
+    unit: 'ns',
+    value: lookups(name).median,
+  });
+  const atMost = Math.min(...PEERS.map((name) => lookups(name).median));
+  return [
+    ...PEERS.map((name) => figure('get', name)),
+    ...['joinRing()', 'ringOf()'].map((name) => ({ ...figure('owner', name), atMost })),
+  ];
+}
+
 compileWorkers();
-const lookups = measure('lookups');
-const tasks = measure('tasks');
-const fastestNs = Math.min(...PEERS.map((name) => lookups(name).median));
+const tasks = measure('tasks', INSTANCES);
 const figures: Figure[] = [
-  ...PEERS.map((name) => ({
-    what: `get(string) of ${name}`,
-    unit: 'ns',
-    value: lookups(name).median,
-  })),
-  ...['joinRing()', 'ringOf()'].map((name) => ({
-    what: `owner(string) of ${name}`,
-    unit: 'ns',
-    value: lookups(name).median,
-    atMost: fastestNs,
-  })),
+  ...LOOKUP_SIZES.flatMap(lookupFigures),
   { what: 'a heartbeat, runPerKey() without keys', unit: 'µs', value: tasks('no keys').median },
   {
     what: 'a heartbeat, runPerKey() with all keys',
@@ -59,7 +65,7 @@ writeFigures(
     command: 'npx tsx bench/ring/owners.ts',
     peers: 'consistent-hash 1, hashring 3',
     notes: [
-      `${INSTANCES} instances and ${KEYS} keys such as \`customer-42\`. All figures are CPU time: medians of 15 alternating rounds, and for turns of`,
+      `${KEYS} keys such as \`customer-42\`, and ${INSTANCES} instances for \`runPerKey()\`. All figures are CPU time: medians of 15 alternating rounds, and for turns of`,
       'the event loop the longest in all rounds. A heartbeat arrives before each 1000 lookups.',
     ],
   },
