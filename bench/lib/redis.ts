@@ -1,6 +1,9 @@
 import { spawn } from 'node:child_process';
+import { createRequire } from 'node:module';
 import { createInterface } from 'node:readline';
 import { freePort } from '../../interop/harness/ports.ts';
+
+const CLIENT_VERSION: string = createRequire(import.meta.url)('redis/package.json').version;
 
 interface Redis {
   readonly address: string;
@@ -23,7 +26,12 @@ export async function startRedis(folder?: string): Promise<Redis> {
   let version = 'Redis';
   for await (const line of createInterface({ input: redis.stdout })) {
     version = line.match(/Redis version=[\d.]+/)?.[0].replace('version=', '') ?? version;
-    if (line.includes('Ready to accept')) return { address: `127.0.0.1:${port}`, version, stop };
+    if (line.includes('Ready to accept'))
+      return {
+        address: `127.0.0.1:${port}`,
+        version: `${version}, node-redis ${CLIENT_VERSION}`,
+        stop,
+      };
   }
   throw new TypeError('redis-server has ended at its start');
 }
