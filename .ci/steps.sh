@@ -13,6 +13,8 @@ silence_limit=${ML_CI_SILENCE_S:-600}
 watched() (
   log=$1
   shift
+  # At a low priority, a step may get little CPU time until the others have ended.
+  if (($(nice) > 0)); then silence_limit=$((5 * silence_limit)); fi
   TIMEFORMAT='%0R %0U %0S'
   set -m
   { time "$@" >>"$log" 2>&1; } 2>"$log.time" </dev/null &
@@ -43,7 +45,8 @@ step() {
     END { print p + 0, f + 0, s + 0 }' "$log")
   if ((status != 0 && failed == 0)); then failed=1; fi
   if ((passed + failed == 0)); then passed=1; fi
-  read -r wall user system <"$log.time"
+  # The shell also reports a killed command in that file.
+  read -r wall user system < <(grep -xE '[0-9 ]+' "$log.time")
   {
     flock 9
     printf '\n=== %s: exit %s\n%s\n' "$name" "$status" "$(<"$log")"
@@ -55,13 +58,16 @@ step() {
   ((failed == 0))
 }
 
+# to_its_end COMMAND...: counts a failure if the command is not found, is killed or ends its shell, as no step reports that.
+to_its_end() { ("$@"; (($? < 126))) || step "$* broke off" false; }
+
 # for_each COUNT COMMAND...: runs the command for each line of standard input, which is its last argument. COUNT run at a time.
 for_each() (
   count=$1
   shift
   while read -r argument; do
     while (($(jobs -rp | wc -l) >= count)); do wait -n; done
-    "$@" "$argument" </dev/null &
+    to_its_end "$@" "$argument" </dev/null &
   done
   wait
 )
