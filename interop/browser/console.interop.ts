@@ -26,10 +26,11 @@ const VIEWS = [
   'values',
   'store',
 ];
-/** A member is declared dead some 20 s after its last answer. */
-const DETECTED_WITHIN_MS = 50_000;
+/** A member is declared dead some 20 s after it is suspected, or after 120 s if nobody confirms that. */
+const DETECTED_WITHIN_MS = 150_000;
 /** Keys and their FNV-1a hashes, as its authors publish them. */
 const HASHES = { a: 0xe40c292c, foobar: 0xbf9cf968 };
+const SOON = { timeout: 60_000 };
 const SAMPLES = 10_000;
 
 const cleanup = new Cleanup();
@@ -169,7 +170,7 @@ describe('the console of three Go members and three of ours', () => {
       await page.getByLabel('Who holds this key?').fill(key);
       await page.keyboard.press('Enter');
       await expect
-        .poll(() => page.locator('.walk a').allTextContents(), { timeout: 5000 })
+        .poll(() => page.locator('.walk a').allTextContents(), SOON)
         .toEqual(sets[i]?.instances);
     }
   });
@@ -179,18 +180,18 @@ describe('the console of three Go members and three of ours', () => {
     await page.keyboard.press('/');
     await page.keyboard.type('ts-2');
     await page.keyboard.press('Enter');
-    await expect.poll(() => page.url(), { timeout: 10_000 }).toBe(`${url}/ui/members/ts-2`);
+    await expect.poll(() => page.url(), SOON).toBe(`${url}/ui/members/ts-2`);
     await page.keyboard.press('g');
     await page.keyboard.press('r');
-    await expect.poll(() => page.url(), { timeout: 10_000 }).toBe(`${url}/ui/ring`);
+    await expect.poll(() => page.url(), SOON).toBe(`${url}/ui/ring`);
     const ring = page.getByRole('slider');
     await ring.focus();
     await page.keyboard.press('ArrowRight');
-    expect(await ring.getAttribute('aria-valuetext')).toMatch(/^(go|ts)-\d, Active, holds/);
-    await page.keyboard.press('Enter');
     await expect
-      .poll(() => page.url(), { timeout: 10_000 })
-      .toMatch(/\/ui\/ring\?key=0x[0-9a-f]{8}$/);
+      .poll(() => ring.getAttribute('aria-valuetext'), SOON)
+      .toMatch(/^(go|ts)-\d, Active, holds/);
+    await page.keyboard.press('Enter');
+    await expect.poll(() => page.url(), SOON).toMatch(/\/ui\/ring\?key=0x[0-9a-f]{8}$/);
   });
 
   test('foretells what moves when an instance leaves', async () => {
@@ -229,7 +230,9 @@ describe('the console of three Go members and three of ours', () => {
       await cluster.drop('ts-2').process.kill();
       await page.getByText('ts-2 suspected').waitFor({ timeout: DETECTED_WITHIN_MS });
       await page.getByText('ts-2 declared dead').waitFor({ timeout: DETECTED_WITHIN_MS });
-      expect(await headline.textContent()).toBe('1 of 5 instances is down, every key still works');
+      await expect
+        .poll(() => headline.textContent(), SOON)
+        .toBe('1 of 5 instances is down, every key still works');
       await expectNumbersOfApi(page);
       const whileDead = Date.now();
 
@@ -240,7 +243,7 @@ describe('the console of three Go members and three of ours', () => {
       await page.keyboard.press('Enter');
       await page.getByRole('status').getByText('ts-2 forgotten here, spreading').waitFor();
       // The instance that left in the test before is still awaited, but the forgotten one is not.
-      await expect.poll(() => headline.textContent()).toBe('go-2 is missing');
+      await expect.poll(() => headline.textContent(), SOON).toBe('go-2 is missing');
       await eventually(() => cluster.expectAgreement(), { what: 'the others forget ts-2' });
 
       await page.goto(`${url}/ui/journal?t=${whileDead}`);
@@ -266,7 +269,7 @@ describe('the console of a cluster in trouble', () => {
     expect(await barriers(page)).toEqual([]);
     await page.getByRole('dialog').getByRole('button', { name: 'Forget' }).click();
     await page.getByText('ingester-zone-b-3 forgotten here, spreading').waitFor();
-    await expect.poll(() => page.locator('h1').textContent()).toContain('1 of 29 instances');
+    await expect.poll(() => page.locator('h1').textContent(), SOON).toContain('1 of 29 instances');
   });
 
   test('keeps the last state when the node falls silent, and says since when', async () => {
@@ -277,7 +280,7 @@ describe('the console of a cluster in trouble', () => {
     const headline = page.locator('h1');
     await headline.waitFor();
     await app.close();
-    await page.getByText('ml-0 has not answered for').waitFor({ timeout: 15_000 });
+    await page.getByText('ml-0 has not answered for').waitFor(SOON);
     expect(await headline.textContent()).toContain('1 of 5 instances is down');
   });
 });

@@ -8,7 +8,7 @@ const SCREEN = { width: 1280, height: 720 };
 beforeAll(async () => void (await serverMain()), BUILD_LIMIT_MS);
 
 test('the first screen of an outage has the verdict and one action, and the page gives the reason once', {
-  timeout: 180_000,
+  timeout: 600_000,
 }, async () => {
   await using browser = await Browser.start();
   for (const outage of OUTAGES) {
@@ -19,6 +19,7 @@ test('the first screen of an outage has the verdict and one action, and the page
     await page.setViewportSize(SCREEN);
     await page.goto(`${url}/ui/`);
     const action = page.getByRole('region', { name: 'What to do' });
+    await action.waitFor();
     expect((await action.allInnerTexts()).join()).toMatch(outage.action);
     const { y, height } = await action.boundingBox();
     expect(y + height).toBeLessThan(SCREEN.height);

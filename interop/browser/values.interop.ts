@@ -13,7 +13,7 @@ import { mainOf } from '../releases/programs.ts';
 
 const TOKEN = 'a-token-that-is-long-enough-0123456789';
 const MARKUP = '<img src=x onerror=alert(1)>';
-const SOON = { timeout: 20_000 };
+const SOON = { timeout: 60_000 };
 
 let released: string;
 beforeAll(async () => {
@@ -52,7 +52,7 @@ test('the console, a program and curl at a 0.4.0 server see each other, and a fu
   await expect.poll(rows, SOON).toEqual([`${MARKUP}"${MARKUP}"`, 'limits/rate100']);
   expect(await page.locator('.values img').count()).toBe(0);
   await page.getByLabel('Search keys and values').fill('LIMITS');
-  await expect.poll(rows).toEqual(['limits/rate100']);
+  await expect.poll(rows, SOON).toEqual(['limits/rate100']);
 
   await page.getByRole('link', { name: 'limits/rate' }).click();
   await page.getByLabel('Value, as JSON').fill('9007199254740993');

@@ -9,7 +9,7 @@ import { Browser } from '../harness/browser.ts';
 import { BUILD_LIMIT_MS, serverMain } from '../harness/build.ts';
 import { ManagedProcess } from '../harness/managed-process.ts';
 
-const SOON = { timeout: 20_000 };
+const SOON = { timeout: 60_000 };
 const secret = randomBytes(32).toString('hex');
 
 beforeAll(serverMain, BUILD_LIMIT_MS);
@@ -56,7 +56,9 @@ test.each([
   crawlers.runPerKey(keys, crawl, { shareErrorMessages: true, onError: () => undefined });
   await page.getByRole('heading', { name: /^10.000 tasks on 1 worker, 1 failing$/ }).waitFor();
   const cells = () => page.locator('tbody tr:first-child td').allTextContents();
-  expect(await cells()).toEqual([markup, 'a', ' failing', expect.stringContaining(markup)]);
+  await expect
+    .poll(cells, SOON)
+    .toEqual([markup, 'a', ' failing', expect.stringContaining(markup)]);
   await page.getByRole('link', { name: 'Next' }).click();
   await expect.poll(cells, SOON).toContain('site-49');
   await page.getByLabel('Find a key, worker or state').pressSequentially('site-987');

@@ -96,7 +96,7 @@ test('a query that is given up ends in the server', async () => {
   await expect(sweep()).rejects.toThrow('timeout');
   const waiting =
     "SELECT FROM pg_stat_activity WHERE application_name = 'waiter' AND state = 'active'";
-  await expect.poll(async () => (await admin.query(waiting)).rowCount).toBe(0);
+  await expect.poll(async () => (await admin.query(waiting)).rowCount, { timeout: 20_000 }).toBe(0);
 });
 
 test('ifAvailable refuses no free lock, however many callers try', async () => {

@@ -17,7 +17,7 @@ import {
   storedKeys,
 } from './persistence/operated.ts';
 
-vi.setConfig({ testTimeout: 180_000 });
+vi.setConfig({ testTimeout: 400_000 });
 
 const SOON = { timeout: 60_000, interval: 100 };
 const maps = { tombstoneTtlMs: 500 };

@@ -144,7 +144,7 @@ test('better-auth, Hocuspocus and graphql-subscriptions hold through a rolling d
     expectEachOnce(stored, lines);
     for (const editor of editors) expect(editor.lines).toEqual(stored);
   };
-  await eventually(agree, { what: 'one document, in the database too', withinMs: 40_000 });
+  await eventually(agree, { what: 'one document, in the database too' });
   expect(database.overlaps).toBe(0);
   expect(database.writers.size).toBe(6);
 
@@ -153,7 +153,7 @@ test('better-auth, Hocuspocus and graphql-subscriptions hold through a rolling d
   expect(limited).toEqual([...Array(10).fill(200), ...Array(4).fill(429)]);
   await auth(serving[0], 'sign-out', cookie, {});
   expect(await auth(serving[1], 'get-session', cookie)).toMatchObject({ status: 200, body: null });
-}, 180_000);
+}, 400_000);
 
 async function startReplica(gossipPort: number, seeds: number[], databaseUrl: string) {
   const child = await ManagedProcess.start({

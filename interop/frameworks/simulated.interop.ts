@@ -40,7 +40,7 @@ test.each(Object.entries(PROGRAMS))(
     expect(firstDifference(first.sim, second.sim)).toBeUndefined();
     expect(first.answers).toEqual(await real(folder, entry));
   },
-  180_000,
+  600_000,
 );
 
 /** Real processes write files, so each test has a copy, below the project's `node_modules`. */

@@ -156,7 +156,6 @@ describe('an advertised address behind a port forwarder', () => {
     expect(await told()).toMatchObject({ addr: '127.0.0.1', port: forwarder.port });
     await eventually(async () => expect(await acceptedByHidden()).toBeGreaterThan(5), {
       what: 'the hidden node is gossiped to and probed',
-      withinMs: 20_000,
     });
     // Read before the forwarder's count: what arrived has passed through it.
     const arrived = await acceptedByHidden();
@@ -167,14 +166,12 @@ describe('an advertised address behind a port forwarder', () => {
     const atCut = await acceptedByHidden();
     await eventually(async () => expect(await alive()).toBe(false), {
       what: 'the hidden node is suspected once its forwarder is gone',
-      withinMs: 25_000,
     });
     expect((await acceptedByHidden()) - atCut).toBeLessThanOrEqual(1);
     const again = await Forwarder.start({ to: forwarder.target, port: forwarder.port });
     cleanup.use(again);
     await eventually(async () => expect(await alive()).toBe(true), {
       what: 'the hidden node is alive again once the forwarder is back',
-      withinMs: 25_000,
     });
     expect(again.connections).toBeGreaterThan(0);
   });

@@ -260,7 +260,7 @@ test(
       ).toEqual([]);
     }
   },
-  SOAK_MS + 60_000,
+  SOAK_MS + 2 * withinMs,
 );
 
 /** What both sides must agree on; the words of an error are each side's own. */

@@ -112,7 +112,7 @@ describe('joining through CoreDNS', () => {
   ])('%s: %s finds %i addresses, and %i answer', async (_, entry, found, reached) => {
     await using own = new Cleanup();
     const node = await startNode(own, entry);
-    await node.process.line(new RegExp(`msg="joined the cluster" reached=${reached}$`), 30_000);
+    await node.process.line(new RegExp(`msg="joined the cluster" reached=${reached}$`));
     expect(await resultsOf(node, entry)).toBe(found);
     await eventually(
       async () => {
@@ -210,14 +210,14 @@ describe('joining through CoreDNS', () => {
     await Promise.all(nodes.map((node) => waitForResults(node, entry, 3)));
 
     await dns.setAnswer('kept', 'servfail');
-    await Promise.all(nodes.map((node) => node.process.line(/dns lookup failed.*kept=3/, 20_000)));
+    await Promise.all(nodes.map((node) => node.process.line(/dns lookup failed.*kept=3/)));
     for (const node of nodes) {
       expect(await resultsOf(node, entry)).toBe(3);
       expect((await node.metrics()).value('pyroscope_dns_failures_total')).toBeGreaterThan(0);
     }
 
     await dns.setAnswer('kept', 'nxdomain');
-    await usual.process.line(/dns name not found.*kept=3/, 20_000);
+    await usual.process.line(/dns name not found.*kept=3/);
     await Promise.all([short, off, strict].map((node) => waitForResults(node, entry, 0)));
     expect(await resultsOf(usual, entry)).toBe(3);
 

@@ -100,7 +100,7 @@ function compare(...gossipPorts: readonly number[]): Promise<string> {
   return doctor('cluster', `--url=${urlOf(PORTS.seed)}`, ...gossipPorts.map(urlOf));
 }
 
-describe('doctor names the cause', { timeout: LIMIT_MS }, () => {
+describe('doctor names the cause', () => {
   const seed = (): string[] => [at(PORTS.seed)];
   test.each<[string, () => Promise<string>, RegExp]>([
     ['nothing, to join', () => join(seed()), /^well$/],

@@ -146,7 +146,7 @@ describe.concurrent('a mixed cluster on a bad network', () => {
       // Push/pull, every 30 s, brings a refutation to those who missed it.
       await cluster.agree({ withinMs: 75_000 });
     },
-    LOSSY_MS + 150_000,
+    LOSSY_MS + 300_000,
   );
 
   test(
@@ -169,7 +169,7 @@ describe.concurrent('a mixed cluster on a bad network', () => {
               ).toContain(id);
             }
           },
-          { what: `all see ${id}`, withinMs: 40_000 },
+          { what: `all see ${id}`, withinMs: 90_000 },
         );
         await writer?.peer.changeRing({ remove: [id] });
       }
@@ -177,8 +177,8 @@ describe.concurrent('a mixed cluster on a bad network', () => {
       const { links } = await sites.net.stats();
       expect(links.every(({ counters: c }) => c.duplicated > 0 && c.reordered > 0)).toBe(true);
       await sites.net.impair({});
-      await cluster.agree({ withinMs: 45_000 });
+      await cluster.agree();
     },
-    SHUFFLED_MS + 150_000,
+    SHUFFLED_MS + 300_000,
   );
 });

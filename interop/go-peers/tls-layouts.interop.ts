@@ -105,5 +105,5 @@ test.each(NODE_RANGE)(
     );
     expect(output).toMatch(/^\d{3} passed, 0 failed$/m);
   },
-  300_000,
+  600_000,
 );

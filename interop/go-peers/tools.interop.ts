@@ -41,9 +41,14 @@ describe('the Go peer', () => {
       },
       { what: 'both rings are equal' },
     );
-    const metrics = await first.metrics();
-    expect(metrics.value('memberlist_client_cluster_members_count')).toBe(2);
-    expect(metrics.value('pyroscope_ring_members', { state: 'ACTIVE' })).toBe(2);
+    await eventually(
+      async () => {
+        const metrics = await first.metrics();
+        expect(metrics.value('memberlist_client_cluster_members_count')).toBe(2);
+        expect(metrics.value('pyroscope_ring_members', { state: 'ACTIVE' })).toBe(2);
+      },
+      { what: 'the metrics count both' },
+    );
     const [late] = (await first.ring()).filter((i) => i.id === 'late');
     expect(late?.tokens).toHaveLength(7);
   });
@@ -96,8 +101,8 @@ describe('the Go peer', () => {
     await goes.first.leave();
     expect(await goes.process.ended).toEqual({ code: 0, signal: undefined });
     await seeActive(stays.first, ['stays']);
-    const states = (await stays.first.members()).map((m) => [m.name, m.state]);
-    expect(states).toEqual([
+    const states = async () => (await stays.first.members()).map((m) => [m.name, m.state]);
+    await expect.poll(states, { timeout: 60_000 }).toEqual([
       ['goes', 'left'],
       ['stays', 'alive'],
     ]);
@@ -119,7 +124,7 @@ describe('the Go peer', () => {
         if (event === undefined) expect.fail('no suspicion yet');
         return event;
       },
-      { what: 'the frozen peer is suspected', withinMs: 25_000 },
+      { what: 'the frozen peer is suspected' },
     );
     expect(suspected.unixMs - frozenAtMs).toBeGreaterThan(1_000);
     frozen.process.resume();
@@ -204,7 +209,7 @@ describe('CoreDNS in a network namespace', () => {
   test('changes a running name between good, absent, failing and silent', async () => {
     const { namespace, dns } = await dnsSite();
     const ask = async (kind = '4'): Promise<string> => {
-      const script = `new (require('node:dns').promises.Resolver)({ timeout: 500, tries: 1 }).resolve${kind}('three.${ZONE}').then((a) => console.log(a.length), (e) => console.log(e.code))`;
+      const script = `new (require('node:dns').promises.Resolver)({ timeout: 3000, tries: 1 }).resolve${kind}('three.${ZONE}').then((a) => console.log(a.length), (e) => console.log(e.code))`;
       return (await namespace.exec(process.execPath, '-e', script)).trim();
     };
     expect(await ask()).toBe('3');

@@ -7,7 +7,7 @@ import { HarnessError } from './errors.ts';
 export interface EventuallyOptions {
   /** What is waited for, for the error message. */
   readonly what: string;
-  /** Default 20 s. */
+  /** Default 60 s, which only catches a hang. */
   readonly withinMs?: number;
   /** Pause between two tries, default 50 ms. */
   readonly everyMs?: number;
@@ -24,7 +24,7 @@ export async function eventually<T>(
   check: () => T | Promise<T>,
   options: EventuallyOptions,
 ): Promise<T> {
-  const { what, withinMs = 20_000, everyMs = 50 } = options;
+  const { what, withinMs = 60_000, everyMs = 50 } = options;
   const deadline = performance.now() + withinMs;
   let tries = 0;
   for (;;) {

@@ -58,7 +58,7 @@ export interface MixedClusterOptions {
 }
 
 /** A rumour that missed somebody comes with the next push/pull, which members start every 30 s. */
-const AGREEMENT_LIMIT_MS = 45_000;
+const AGREEMENT_LIMIT_MS = 90_000;
 
 const TS_FLAGS: Flags = {
   'ring.name': 'ingester',

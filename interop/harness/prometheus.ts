@@ -72,7 +72,7 @@ export class Prometheus implements AsyncDisposable {
           if (process.end !== undefined) throw new HarnessError('it has ended');
           await http.text('/-/ready');
         },
-        { what: `${process.name} is ready`, withinMs: 30_000, detail: () => process.tail() },
+        { what: `${process.name} is ready`, detail: () => process.tail() },
       );
       return new Prometheus(http, cleanup);
     } catch (error) {

@@ -34,7 +34,7 @@ export class Terminals implements AsyncDisposable {
   }
 
   /** Starts a command in a terminal of its own. By default it yields the CPU to other tests. */
-  async start(command: string, niceness = 10): Promise<ManagedProcess> {
+  async start(command: string, niceness = 5): Promise<ManagedProcess> {
     // Process ids repeat in each PID namespace, and tsx names its socket after them.
     const TMPDIR = await mkdtemp(join(tmpdir(), 'ml-'));
     this.#cleanup.defer(() => rm(TMPDIR, { recursive: true, force: true }));
@@ -58,7 +58,7 @@ export class Terminals implements AsyncDisposable {
    */
   async run(command: string, niceness?: number): Promise<string> {
     const shell = await this.start(command, niceness);
-    const { code } = await shell.endWithin(240_000);
+    const { code } = await shell.endWithin(500_000);
     if (code !== 0) throw new HarnessError(`exit code ${code}; ${shell.tail()}`);
     return shell.lines('stdout').join('\n');
   }

@@ -27,7 +27,7 @@ const blocksOf = (page: string, language: string) =>
   codeBlocks(read(page)).flatMap((block) => (block.language === language ? [block.code] : []));
 const firstBlock = (page: string, language: string) => blocksOf(page, language)[0] ?? '';
 const soon = (what: string, terminals: Terminals, check: () => unknown) =>
-  eventually(check, { what, withinMs: 120_000, everyMs: 500, detail: () => terminals.output() });
+  eventually(check, { what, withinMs: 240_000, everyMs: 500, detail: () => terminals.output() });
 
 const SCENARIO_GUIDE = 'docs/guides/write-a-scenario.md';
 // CI runs `npm test` itself, and interop/packaging the installations.
@@ -85,7 +85,7 @@ test('no program of the README, no command of the console guide and no example i
 });
 
 // The first test mostly waits, so the others run beside it.
-describe.concurrent('as written', { timeout: 400_000 }, () => {
+describe.concurrent('as written', { timeout: 900_000 }, () => {
   test('operate.md leads from an empty folder to a cluster with TLS', async () => {
     await using terminals = await Terminals.in(project);
     const script = blocksOf('docs/guides/operate.md', 'sh');
@@ -127,7 +127,7 @@ describe.concurrent('as written', { timeout: 400_000 }, () => {
 
   test('npm start serves a console', async () => {
     await using terminals = await Terminals.in(REPOSITORY_DIR);
-    await (await terminals.start(start)).line(/^http:\/\/127\.0\.0\.1:4040\/ui\/$/, 120_000);
+    await (await terminals.start(start)).line(/^http:\/\/127\.0\.0\.1:4040\/ui\/$/, 240_000);
     expect(await terminals.run('curl --fail http://127.0.0.1:4040/ui/')).toContain('<html');
   });
 
@@ -198,7 +198,7 @@ describe.concurrent('as written', { timeout: 400_000 }, () => {
     const processes = await Promise.all(
       commands.slice(0, count).map((line) => terminals.start(line)),
     );
-    await Promise.all(processes.map((each) => each.line(started, 120_000)));
+    await Promise.all(processes.map((each) => each.line(started, 240_000)));
     for (const request of commands.slice(count))
       await terminals.run(request.replace('curl', 'curl --silent'));
     await soon(name, terminals, () => expect(terminals.output()).toMatch(works));

@@ -98,7 +98,7 @@ test('the guide finds its bug as it says, and its fix holds', async () => {
   const node = async (...args: string[]) => {
     const options = { name: 'the guide', command: execPath, args, cwd };
     await using child = await ManagedProcess.start(options);
-    const { code } = await child.endWithin(200_000);
+    const { code } = await child.endWithin(500_000);
     return { code, output: child.lines().join('\n') };
   };
 
@@ -137,7 +137,7 @@ test('the guide finds its bug as it says, and its fix holds', async () => {
     }
   }
   expect(ran).toBe(3);
-}, 400_000);
+}, 600_000);
 
 test('ml-sim ends on SIGTERM as process 1 of a container', async () => {
   await using container = await ManagedProcess.start({

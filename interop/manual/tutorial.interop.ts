@@ -70,7 +70,7 @@ test('the deploy passes in the simulator, and fails without the lock', async () 
   onTestFinished(() => writeFileSync(path, source));
   await expect(terminals.run(runTest.join('\n'), 0)).rejects.toThrow('exit code 1');
   expect(terminals.output()).toContain('as many sales as seats');
-}, 400_000);
+}, 600_000);
 
 /** Sends SIGINT to the program that runs in a terminal: the last descendant of its process. */
 function pressControlC(pid: number): void {

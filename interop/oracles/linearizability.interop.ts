@@ -6,7 +6,7 @@ import { violationsOf } from './linearizability/history.ts';
 import { runReal } from './linearizability/real.ts';
 import { CHANGES } from './linearizability/simulated.ts';
 
-const SLOW = { timeout: 300_000 };
+const SLOW = { timeout: 600_000 };
 /** Only one lost machine in four exposes a misplaced backup, so that change gets more seeds. `linearizability/sweep.ts` runs hundreds. */
 const SAMPLE = [...Array(20).keys()].flatMap((seed) =>
   CHANGES.filter((change) => seed < 5 || change === 'lost-machine').map((change) => ({

@@ -42,7 +42,7 @@ beforeAll(async () => {
   );
 }, 900_000);
 
-describe.each(SITUATIONS)('$name', { timeout: 300_000 }, (situation) => {
+describe.each(SITUATIONS)('$name', { timeout: 600_000 }, (situation) => {
   test('has the same verdicts on dskit and in the simulator, at similar times', async () => {
     const runs = [];
     for (let seed = 1; seed <= SEEDS; seed++)

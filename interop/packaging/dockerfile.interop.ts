@@ -51,4 +51,4 @@ test('the steps of the Dockerfile make a server and a simulator that run without
   } finally {
     await rm(dir, { recursive: true, force: true });
   }
-}, 300_000);
+}, 600_000);

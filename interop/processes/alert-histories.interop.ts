@@ -179,7 +179,7 @@ const HISTORIES = [
 
 test.each(HISTORIES)(
   '$layout, history $seed, $count observers: outages page, and firewalls fail no requests',
-  { timeout: 300_000 },
+  { timeout: 600_000 },
   async (history) => {
     expect(await play(history)).toEqual([]);
   },

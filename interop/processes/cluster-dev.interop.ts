@@ -31,7 +31,7 @@ async function showActive(urls: readonly string[], ids: readonly string[]): Prom
           const states = await ringStates(url);
           expect([...states]).toEqual(ids.map((id) => [id, 'ACTIVE']));
         },
-        { what: `${url} shows ${ids.join(', ')} ACTIVE`, withinMs: 20_000 },
+        { what: `${url} shows ${ids.join(', ')} ACTIVE` },
       ),
     ),
   );
@@ -55,7 +55,7 @@ test('the printed command adds a fourth instance that is ACTIVE on every page, a
   const dev = cleanup.use(await DevCluster.start());
   const added = cleanup.use(await dev.addNode());
   const pages = dev.nodes.map(({ url }) => url);
-  const starting = await added.line(/msg=starting/, 30_000);
+  const starting = await added.line(/msg=starting/);
   const own = /http=(\S+)/.exec(starting)?.[1] ?? expect.fail('no address of its pages');
   await showActive([...pages, own], [...ALL, 'dev-4']);
   const { issues } = await new ControlClient(own).get<ClusterView>('/api/v1/cluster');

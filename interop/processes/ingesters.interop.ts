@@ -134,4 +134,4 @@ test('The ingesters example loses no acknowledged write in a rolling restart, a 
   expect(Math.abs(Date.now() / 1000 - Number(oldest))).toBeLessThan(12);
   console.log(traffic.counts);
   expect(traffic.counts.failed).toBeLessThan(traffic.counts.written / 20);
-}, 300_000);
+}, 600_000);

@@ -17,10 +17,10 @@ test('jobs run once while processes come, leave, crash, stand still and are cut 
       unfinished: 0,
     });
   }
-}, 180_000);
+}, 400_000);
 
 test('nothing runs twice while four processes are cut into equal halves', async () => {
   const { cut, after } = await runHalves({ count: 4, seed: 1, faultMs: 8000 });
   expect(cut).toMatchObject({ twice: 0, repeated: 0 });
   expect(after).toMatchObject({ missed: 0, twice: 0, unfinished: 0 });
-}, 120_000);
+}, 400_000);

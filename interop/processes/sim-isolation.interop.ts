@@ -12,7 +12,7 @@ async function observe(...args: string[]) {
   const command = [...namespaces, execPath, '--no-warnings', ...FROM_SOURCE, script, ...args];
   const { stdout } = await promisify(execFile)('unshare', command, {
     cwd: INTEROP_DIR,
-    timeout: 170_000,
+    timeout: 490_000,
     killSignal: 'SIGKILL',
   });
   return JSON.parse(stdout);
@@ -22,7 +22,7 @@ test('no export of a built-in module reaches a real file, socket, clock or rando
   const { called, ...seen } = await observe();
   expect(seen).toEqual({ differing: [], hasRead: false, files: ['secret'], hasSockets: false });
   expect(called).toBeGreaterThan(700);
-}, 180_000);
+}, 500_000);
 
 test('that check notices real functions', async () => {
   expect(await observe('planted')).toMatchObject({
@@ -31,4 +31,4 @@ test('that check notices real functions', async () => {
     files: ['output', 'secret'],
     hasSockets: true,
   });
-}, 180_000);
+}, 500_000);

@@ -19,10 +19,10 @@ test('with a heap of 128 MB and ten times the data that fits, all replicas keep 
       return replica;
     }),
   );
-  const reports = await Promise.all(replicas.map((replica) => replica.firstJson(170_000)));
+  const reports = await Promise.all(replicas.map((replica) => replica.firstJson(490_000)));
   const accepted = reports.reduce((sum, report) => sum + report.accepted, 0);
   const offered = reports.reduce((sum, report) => sum + report.offered, 0);
   expect(accepted * 2000).toBeGreaterThan(25e6);
   expect(offered).toBeGreaterThan(10 * accepted);
   expect(reports.map(({ held }) => held)).toEqual([accepted, accepted, accepted]);
-}, 180_000);
+}, 500_000);

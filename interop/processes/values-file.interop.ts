@@ -15,7 +15,7 @@ const KEYS = ['a', 'b', 'c', 'd'];
 const open = (valuesFile: string) => joinKv({ host: '127.0.0.1', port: 0, log: false, valuesFile });
 
 test(`a values file opens after each of ${KILLS} kills during a save`, {
-  timeout: 600_000,
+  timeout: 1_800_000,
 }, async () => {
   const [tools, folder] = [scratchFolder(), scratchFolder()];
   const [writer, path] = [join(tools, 'writer.mjs'), join(folder, 'values')];
@@ -35,6 +35,8 @@ test(`a values file opens after each of ${KILLS} kills during a save`, {
   copyFileSync(sources[0], path);
 
   for (let [round, kills] = [0, 0]; kills < KILLS; round++) {
+    // CI takes silence for a hang.
+    if (round % 50 === 49) console.log(`${kills} kills during a save`);
     const child = spawn(process.execPath, [writer, path, ...sources]);
     await once(child.stdout, 'data');
     await delay(5 + (round % 20));

@@ -28,7 +28,7 @@ function instances() {
   async function expectHealthy(...others: string[]) {
     const ids = [...others, ...running.map(({ name }) => name)];
     for (const one of running)
-      await expect.poll(() => viewOf(one).ids, { timeout: 5000 }).toEqual(ids);
+      await expect.poll(() => viewOf(one).ids, { timeout: 60_000 }).toEqual(ids);
     expect(all.flatMap((one) => viewOf(one).unhealthy)).toEqual([]);
     expect(all.flatMap(({ process }) => process.lines('stderr')).join('\n')).not.toContain(
       'refused reason',

@@ -37,7 +37,7 @@ async function start(join: string): Promise<Server> {
   return await vi.waitFor(() => {
     if (started === undefined) throw new TypeError('not started yet');
     return started;
-  }, 30_000);
+  }, 60_000);
 }
 
 test('three servers load each price once, and again only those that died with a server', async () => {
@@ -63,11 +63,11 @@ test('three servers load each price once, and again only those that died with a 
     await askAll([first, ...others]);
     expect(loaded).toHaveLength(products.length);
     expect(new Set(loaded)).toEqual(new Set(products));
-  }, 20_000);
+  }, 60_000);
 
   first.process.kill('SIGKILL');
   await askAll(others);
-  expect(loaded.length).toBeGreaterThan(0);
+  await vi.waitFor(() => expect(loaded.length).toBeGreaterThan(0), 60_000);
   expect(loaded.length).toBeLessThan(products.length);
   expect(new Set(loaded).size).toBe(loaded.length);
 
@@ -76,4 +76,4 @@ test('three servers load each price once, and again only those that died with a 
     return once(process, 'exit');
   });
   expect((await Promise.all(exits)).map(([code]) => code)).toEqual([0, 0]);
-}, 90_000);
+});

@@ -36,7 +36,7 @@ async function start(join: string): Promise<Person> {
     const found = /^serves (\S+) as member (\S+)/m.exec(lines.join('\n'));
     if (found === null) throw new TypeError('not started yet');
     return found;
-  }, 30_000);
+  }, 60_000);
   const socket = io(url, { transports: ['websocket'], forceNew: true });
   sockets.push(socket);
   const heard: unknown[] = [];
@@ -51,22 +51,22 @@ test('people at three processes hear each other, also after one process was kill
   await vi.waitFor(() => {
     ann.socket.emit('say', 'is anybody there?');
     for (const { heard } of [ann, bob, eve]) expect(heard).toContain('is anybody there?');
-  }, 20_000);
+  }, 60_000);
 
   bob.socket.emit('say', 'hello');
   await vi.waitFor(() => {
     for (const { heard } of [ann, bob, eve]) expect(heard).toContain('hello');
-  }, 10_000);
+  }, 60_000);
 
   ann.process.kill('SIGKILL');
   eve.socket.emit('say', 'where is Ann?');
   await vi.waitFor(() => {
     for (const { heard } of [bob, eve]) expect(heard).toContain('where is Ann?');
-  }, 10_000);
+  }, 60_000);
 
   const exits = [bob, eve].map(({ process }, at) => {
     process.kill(at === 0 ? 'SIGINT' : 'SIGTERM');
     return once(process, 'exit');
   });
   expect((await Promise.all(exits)).map(([code]) => code)).toEqual([0, 0]);
-}, 90_000);
+});

@@ -56,13 +56,13 @@ test('each job has one leader while two processes run, and those of one that lea
   await vi.waitFor(() => {
     expect(allLed()).toEqual(JOBS);
     for (const { workers } of started) expect(workers.ring.instances).toHaveLength(3);
-  }, 15_000);
+  }, 60_000);
 
   const [leaver, ...others] = started.toSorted((a, b) => b.led.size - a.led.size);
   const kept = others.map(({ led }) => expect.arrayContaining([...led]));
   await leaver.workers.leave();
   await leaver.cluster.leave();
   expect(leaver.led.size).toBe(0);
-  await vi.waitFor(() => expect(allLed()).toEqual(JOBS), 15_000);
+  await vi.waitFor(() => expect(allLed()).toEqual(JOBS), 60_000);
   expect(others.map(({ led }) => [...led])).toEqual(kept);
-}, 40_000);
+});

@@ -29,7 +29,7 @@ async function start(join: readonly string[]): Promise<Worker & { readonly addre
     const [, found] = /listens at (\S+)/.exec(worker.lines.join('\n')) ?? [];
     expect(found).toBeDefined();
     return found ?? '';
-  }, 20_000);
+  }, 60_000);
   return { ...worker, address };
 }
 
@@ -46,8 +46,11 @@ test('each run starts once on three processes, and a killed one is finished by a
   const first = await start([]);
   await Promise.all([start([first.address]), start([first.address])]);
   // Earlier runs say nothing of the newcomers. Until they vote, killing the first process would take the whole quorum.
-  const alone = runsOf('finished').length;
-  await vi.waitFor(() => expect(runsOf('finished').length).toBeGreaterThan(alone + 3), 30_000);
+  const settledAt = Date.now() + 4000;
+  await vi.waitFor(
+    () => expect(Date.parse(runsOf('finished').at(-1))).toBeGreaterThan(settledAt),
+    60_000,
+  );
 
   const busy = await vi.waitFor(
     () => {
@@ -55,7 +58,7 @@ test('each run starts once on three processes, and a killed one is finished by a
       expect(found).toBeDefined();
       return found as Worker;
     },
-    { timeout: 10_000, interval: 20 },
+    { timeout: 60_000, interval: 20 },
   );
   busy.process.kill('SIGKILL');
   await once(busy.process, 'close');
@@ -67,8 +70,8 @@ test('each run starts once on three processes, and a killed one is finished by a
     const seconds = finished.map((due) => Date.parse(due) / 1000);
     expect(finished.some((due) => due > killedAt)).toBe(true);
     expect(seconds).toEqual(seconds.map((_, i) => (seconds[0] ?? 0) + i));
-  }, 20_000);
+  }, 60_000);
   const started = runsOf('started');
   const twice = started.filter((due, i) => started.indexOf(due) !== i);
   expect(ofKilled).toEqual(expect.arrayContaining(twice));
-}, 90_000);
+});

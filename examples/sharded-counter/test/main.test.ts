@@ -90,10 +90,10 @@ test('counts survive a process that is killed, and counting goes on', async () =
     expect(await ask(0, key, 'GET')).toEqual({ key, total: 1 });
     expect((await ask(1, key, 'POST')).total).toBe(2);
   }
-}, 20_000);
+});
 
 test('Ctrl-C shuts a process down gracefully', async () => {
   const child = processes[1]?.child ?? process;
   processes[1]?.child.kill('SIGINT');
   expect(await once(child, 'exit')).toEqual([0, null]);
-}, 40_000);
+});
