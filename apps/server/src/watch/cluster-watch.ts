@@ -1,15 +1,10 @@
 import type { Cluster } from '@ml/cluster/core';
-import { observedRingsOf, ownRingOf } from '@ml/ring/config';
-import { RingDesc } from '@ml/ring/model';
-import { RingInspection } from '@ml/ring/page';
-import { PartitionRing, PartitionRingDesc, partitionRingCodec } from '@ml/ring/partition';
+import { PartitionRing, PartitionRingDesc } from '@ml/ring/partition';
 import { BoundedMap, type Timer } from '@ml/runtime';
 import { knowledgeOf, type RingKnowledge } from '../config/ring-knowledge.ts';
 import type { GossipSettings } from '../contract/schema/cluster.ts';
 import type { ClusterMember, MemberObserver } from '../member/member.ts';
-import { withoutSuffix } from '../member/member-name.ts';
 import type { RoundTrips } from '../member/round-trips.ts';
-import { identityOf, toldRing } from '../member/shared-settings.ts';
 import { componentPort, httpPorts } from './http-ports.ts';
 import { MemberProbes } from './member-probes.ts';
 import type { Member } from './member-snapshots.ts';
@@ -18,19 +13,16 @@ import { ProductContact } from './product-contact.ts';
 import { ProductSearch } from './product-search.ts';
 import { PROBE_MS } from './ready-probe.ts';
 import { RingHosts } from './ring-hosts.ts';
-import { type RingRules, rulesOf } from './ring-rules.ts';
-import { RingWatch } from './ring-watch.ts';
-import { type KnownRing, knownRings, ringIn, ringNamed, storedRing } from './rings.ts';
+import type { RingWatch } from './ring-watch.ts';
+import type { KnownRing } from './rings.ts';
 import { SERIES_STEP_MS } from './series.ts';
-import { silenceEntries } from './silence.ts';
 import { VerdictHistory } from './verdict-history.ts';
+import { WatchedRings } from './watched-rings.ts';
 
 /** How often this node polls the rings. Heartbeats in joined rings are recorded on arrival. */
 const POLL_MS = 1000;
 /** A join delivers the members before the values, and the first poll may fall between the two. */
 const POLLS_TO_SYNC = 2;
-/** Rings that are watched: the configured ones, then those in the store, by key. */
-const MAX_RINGS = 20;
 /** Gone members that are remembered. */
 const MAX_GONE = 1000;
 
@@ -48,14 +40,8 @@ export class ClusterWatch implements MemberObserver {
     queries: new VerdictHistory(),
   };
   readonly #member: ClusterMember;
-  /** Ends the gauges of each ring, by its key. */
-  readonly #measured = new Map<string, AbortController>();
   readonly #partitionRings = new WeakMap<PartitionRingDesc, PartitionRing>();
-  readonly #rings = new Map<string, RingWatch>();
-  /** Instances without a recent heartbeat at the last poll, by the key of their ring. */
-  readonly #silent = new Map<string, ReadonlySet<string>>();
-  /** The keys of the rings that the console has found and follows. */
-  readonly #observed = new Set<string>();
+  readonly #rings: WatchedRings;
   readonly #listeners = new Set<() => void>();
   /** Members that were dead or had left when last seen. Gossip forgets them after a while. */
   readonly #gone = new BoundedMap<string, Member>(MAX_GONE);
@@ -66,8 +52,6 @@ export class ClusterWatch implements MemberObserver {
   #serviceProbes = 0;
   #nextSampleMs = 0;
   #pollsSinceJoin = 0;
-  /** The key of the ring in which the product's data was first seen to go. */
-  #dataKey: string | undefined;
 
   constructor(
     member: ClusterMember,
@@ -94,9 +78,10 @@ export class ClusterWatch implements MemberObserver {
       : undefined;
     this.knowledge = knowledge;
     this.#member = member;
+    this.#rings = new WatchedRings(member, this);
     member.observe(this);
     this.startUnixMs = member.cluster.kv.runtime.clock.unixMs();
-    this.#findRings();
+    this.#rings.find();
   }
 
   get cluster(): Cluster {
@@ -121,14 +106,12 @@ export class ClusterWatch implements MemberObserver {
 
   /** The main ring first: that of this node, or the one that takes the product's data. */
   get rings(): readonly RingWatch[] {
-    const all = [...this.#rings.values()];
-    const main = this.knowledge.followsData === true ? this.dataRing : undefined;
-    return main === undefined ? all : [main, ...all.filter((ring) => ring !== main)];
+    return this.#rings.all;
   }
 
   /** The ring that takes the product's data. Undefined without a product, or if it does not gossip that ring. */
   get dataRing(): RingWatch | undefined {
-    return this.#rings.get(this.#dataKey ?? this.#dataKeys()[0] ?? '');
+    return this.#rings.dataRing;
   }
 
   /** The product's components that do not gossip, as of the last probe. */
@@ -187,33 +170,22 @@ export class ClusterWatch implements MemberObserver {
   [Symbol.dispose](): void {
     this.#timer?.[Symbol.dispose]();
     this.#listeners.clear();
-    for (const gauges of this.#measured.values()) gauges.abort();
+    this.#rings[Symbol.dispose]();
   }
 
   /** A ring by its name or key. Default: the main ring. */
   ring(name?: string): RingWatch | undefined {
-    if (name === undefined) return this.rings[0];
-    const find = () => ringNamed(this.rings, this.#member.ringFlags, name);
-    const known = find();
-    if (known !== undefined) return known;
-    this.#findRings();
-    return find();
+    return this.#rings.named(name);
   }
 
   /** Records a joined ring immediately, so that the arrival of a heartbeat is known to the millisecond. */
   see(key: string): void {
-    const ring = this.#rings.get(key);
-    if (ring === undefined) return;
-    const { size } = ring.stored;
-    ring.see(storedRing(this.cluster.kv, key), this.#now());
-    if (ring.stored.size !== size) this.#review(ring);
+    this.#rings.see(key);
   }
 
   /** Reads all rings from the store now. The restart gate must not judge by the last poll. */
   refresh(): void {
-    this.#findRings();
-    for (const key of this.#rings.keys()) this.see(key);
-    this.#findData(this.#now());
+    this.#rings.refresh();
   }
 
   /** Brings {@link services} up to date. Never rejects. */
@@ -236,12 +208,8 @@ export class ClusterWatch implements MemberObserver {
   }
 
   /** The `name` label of a ring's metrics. */
-  labelOf({ name, key }: KnownRing): string {
-    const { product, usesProductLabels } = this.knowledge;
-    const facts = usesProductLabels
-      ? product?.rings.find((ring) => ring.key === key)?.facts
-      : undefined;
-    return facts?.label ?? facts?.name ?? name;
+  labelOf(ring: KnownRing): string {
+    return this.#rings.labelOf(ring);
   }
 
   /** Calls `listener` after each poll. */
@@ -258,7 +226,7 @@ export class ClusterWatch implements MemberObserver {
     const unixMs = this.#now();
     if (!this.hasSynced && this.members.length > 1 && this.cluster.kv.state.type === 'running') {
       this.#pollsSinceJoin++;
-      this.#findRings();
+      this.#rings.find();
     }
     if (this.cluster.kv.runtime.clock.now() >= this.#nextProbeMs) void this.probe();
     this.memberProbes?.poll(this.members, () => httpPorts(this.knowledge, this.rings));
@@ -270,40 +238,9 @@ export class ClusterWatch implements MemberObserver {
       this.#nextSampleMs = this.cluster.kv.runtime.clock.now() + SERIES_STEP_MS;
       this.#rememberGone();
     }
-    if (isSampled || this.knowledge.showsWorkers) this.#findRings();
-    for (const ring of this.#rings.values()) {
-      ring.see(storedRing(this.cluster.kv, ring.key), unixMs);
-      this.#review(ring);
-      const silent = this.#recordSilence(ring, unixMs);
-      if (isSampled) sample(ring, silent, unixMs);
-    }
-    this.#findData(unixMs);
+    this.#rings.poll(unixMs, isSampled);
     for (const listener of this.#listeners) listener();
-    for (const ring of this.#rings.values()) ring.heartbeats.clearRecent();
-  }
-
-  /** The keys of the rings that may take the data: several if the configuration leaves the architecture open. */
-  #dataKeys(): readonly string[] {
-    return (this.knowledge.product?.rings ?? [])
-      .filter(
-        ({ facts, store = 'memberlist' }) =>
-          facts.takesData && ['memberlist', 'multi'].includes(store),
-      )
-      .map(({ key }) => key);
-  }
-
-  /** The choice is final, so that losing all instances of that ring shows as an outage. */
-  #findData(unixMs: number): void {
-    if (this.#dataKey !== undefined) return;
-    const keys = this.#dataKeys();
-    const isUnwatched = (key: string): boolean =>
-      !this.#rings.has(key) && ringIn(this.cluster.kv, key).size > 0;
-    if (keys.some(isUnwatched)) this.#findRings();
-    const inspections = keys.map((key) => this.#rings.get(key)?.now(unixMs).inspection);
-    const live = inspections.findIndex((ring) =>
-      ring?.instances.some((_, at) => ring.isFresh(at, unixMs)),
-    );
-    this.#dataKey = keys[live] ?? keys[inspections.findIndex((ring) => ring?.instances.length)];
+    for (const ring of this.rings) ring.heartbeats.clearRecent();
   }
 
   #rememberGone(): void {
@@ -312,125 +249,4 @@ export class ClusterWatch implements MemberObserver {
       if (member.state === 'dead' || member.state === 'left') this.#gone.set(member.name, member);
     }
   }
-
-  #findRings(): void {
-    const flags = this.#member.ringFlags;
-    const ownId = (): string | undefined => this.ownId;
-    const own = ownRingOf(flags);
-    const { showsWorkers = false } = this.knowledge;
-    const all = knownRings(this.cluster.kv, flags);
-    // The console has no ring of its own. The empty one of its flags stands in until it finds another.
-    const dropsOwn = showsWorkers && all.length > 1 && !this.cluster.kv.entry(own.key);
-    const joined = dropsOwn ? [] : [own, ...observedRingsOf(flags)];
-    const known = dropsOwn ? all.slice(1) : all;
-    const choices = [
-      ...joined,
-      ...known
-        .filter(({ key }) => joined.every((ring) => ring.key !== key))
-        .map((ring) => ({ ...ring, name: this.#nameOf(ring, known) })),
-    ].slice(0, Math.max(MAX_RINGS, joined.length));
-    const startUnixMs = this.#now();
-    for (const choice of choices) {
-      const { name, key } = choice;
-      if (showsWorkers && this.cluster.kv.entry(key)) this.#observe(choice);
-      if (this.#rings.has(key)) continue;
-      const isJoined = showsWorkers || joined.some((ring) => ring.key === key);
-      const rules = this.#rulesOf(key, RingDesc.empty, undefined);
-      const { clock } = this.cluster.kv.runtime;
-      const ring = new RingWatch({ name, key, rules, isJoined, ownId, startUnixMs, clock });
-      ring.see(storedRing(this.cluster.kv, key), startUnixMs);
-      this.#review(ring);
-      // The ring that this process is a member of has gauges already.
-      if (key !== own.key || own.mode === 'observer') this.#measure(ring);
-      this.#rings.set(key, ring);
-    }
-    for (const key of this.#rings.keys()) {
-      if (choices.some((choice) => choice.key === key)) continue;
-      this.#rings.delete(key);
-      this.#silent.delete(key);
-      this.#measured.get(key)?.abort();
-      this.#measured.delete(key);
-    }
-  }
-
-  #observe({ name, key }: KnownRing): void {
-    if (this.#observed.has(key)) return;
-    this.#observed.add(key);
-    this.#member.observeRing({ name, key }).catch((err: unknown) => {
-      this.cluster.kv.runtime.log.warn({ ring: name, err }, 'the journal will lack this ring');
-    });
-  }
-
-  /** A ring gets the name that its product or `joinRing()` gives it, unless another ring has that name. */
-  #nameOf({ name, key }: KnownRing, known: readonly KnownRing[]): string {
-    const theirs = this.knowledge.showsWorkers
-      ? /^collectors\/(.+)-ring$/.exec(key)?.[1]
-      : this.knowledge.product?.rings.find((ring) => ring.key === key)?.facts.name;
-    return theirs === undefined || known.some((ring) => ring.name === theirs) ? name : theirs;
-  }
-
-  #measure(ring: RingWatch): void {
-    const gauges = new AbortController();
-    this.#measured.set(ring.key, gauges);
-    const label = this.labelOf(ring);
-    const isTaken = this.rings.some((other) => this.labelOf(other) === label);
-    RingInspection.measure(() => ring.now(this.#now()).inspection, {
-      name: isTaken ? ring.key : label,
-      metrics: this.#member.metrics,
-      nowUnixMs: () => this.#now(),
-      signal: gauges.signal,
-    });
-  }
-
-  /** Works out the rules of a ring again, with what has been seen since. Those of our own ring cannot change. */
-  #review(ring: RingWatch): void {
-    const isOwn = this.#member.ringFlags.mode === 'member' && ring === this.rings[0];
-    if (isOwn && !ring.rules.isForeign) return;
-    const { heartbeats } = ring;
-    const periodMs = this.knowledge.showsWorkers ? heartbeats.earlyPeriodMs : heartbeats.periodMs;
-    ring.setRules(this.#rulesOf(ring.key, ring.stored, periodMs), this.#now());
-  }
-
-  #rulesOf(key: string, desc: RingDesc, periodMs: number | undefined): RingRules {
-    const isInstance = (member: Member): boolean =>
-      desc.has(identityOf(member)?.id ?? withoutSuffix(member.name));
-    return rulesOf(key, this.#member.ringFlags, this.knowledge, {
-      told: this.members.filter(isInstance).flatMap((member) => toldRing(member, key) ?? []),
-      hasZones: new Set(desc.instances.map(({ zone }) => zone)).size > 1,
-      periodMs,
-      hasPartitionRing: this.cluster.kv.keysOf(partitionRingCodec).length > 0,
-    });
-  }
-
-  /** Writes into the journal whose heartbeats stopped or resumed. Returns how many are silent. */
-  #recordSilence(ring: RingWatch, unixMs: number): number {
-    const { inspection } = ring.now(unixMs);
-    const silent = new Set<string>();
-    for (const [position, { id }] of inspection.instances.entries()) {
-      if (!inspection.isFresh(position, unixMs)) silent.add(id);
-    }
-    const before = this.#silent.get(ring.key);
-    this.#silent.set(ring.key, silent);
-    if (before === undefined || !ring.isJoined) return silent.size;
-    for (const entry of silenceEntries(ring, before, silent, unixMs))
-      this.cluster.journal.add(entry);
-    return silent.size;
-  }
-}
-
-function sample(ring: RingWatch, unhealthy: number, unixMs: number): void {
-  const { instances } = ring.now(unixMs).inspection;
-  const oldestUnixS = instances.reduce(
-    (oldest, { heartbeatUnixS }) => Math.min(oldest, heartbeatUnixS),
-    Number.POSITIVE_INFINITY,
-  );
-  const lateness = ring.heartbeats.takeLatenessMs();
-  ring.series.add({
-    unixMs,
-    oldestHeartbeatMs:
-      instances.length === 0 ? undefined : Math.max(0, unixMs - oldestUnixS * 1000),
-    spreadP50Ms: lateness?.p50,
-    spreadP99Ms: lateness?.p99,
-    unhealthy,
-  });
 }
