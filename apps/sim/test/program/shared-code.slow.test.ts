@@ -8,7 +8,7 @@ const isShared = (file) =>
 
 // One import of an unshared file is enough to halve the speed of simulated programs.
 test.each([
-  'transport/src/tcp/tcp-transport.ts',
+  'transport/src/tcp/open-transport.ts',
   'gossip/src/core/core.ts',
   'kv/src/store/store.ts',
   'ring/src/lookup/view.ts',

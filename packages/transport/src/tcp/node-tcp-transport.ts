@@ -15,6 +15,7 @@ import { secretTls } from './node-secret-tls.ts';
 import type { Security } from './node-security.ts';
 import { nodeSockets } from './node-sockets.ts';
 import { NodeTls } from './node-tls.ts';
+import { openTcpTransport } from './open-transport.ts';
 import {
   type TcpTransportOptions,
   type TcpTransportSettings,
@@ -22,7 +23,6 @@ import {
 } from './options.ts';
 import { secretFault } from './secret.ts';
 import { ambiguityOf, parseSecret } from './secret-text.ts';
-import { openTcpTransport } from './tcp-transport.ts';
 import { readAllowedNames } from './tls.ts';
 
 type Settings = TcpTransportOptions & TcpTransportSettings;

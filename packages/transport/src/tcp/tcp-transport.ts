@@ -1,4 +1,4 @@
-import { asRegisterer, noMetrics, type Registerer } from '@ml/metrics';
+import type { Registerer } from '@ml/metrics';
 import {
   abortReason,
   assert,
@@ -15,11 +15,10 @@ import {
 } from '@ml/runtime';
 import { toBytes } from '@ml/wire';
 import { checkAddress, checkDialable, formatAddress } from '../address.ts';
-import { type Advertised, chooseAdvertised, type Seed } from '../advertise.ts';
+import type { Advertised, Seed } from '../advertise.ts';
 import { BindError, DialError, type DialFailure } from '../errors.ts';
 import { destinationLookup, isHostName } from '../host-names.ts';
 import type { NetworkInterface } from '../interfaces.ts';
-import { parseIp } from '../ip.ts';
 import { SendQueues } from '../send-queues.ts';
 import type {
   Address,
@@ -31,20 +30,11 @@ import type {
 } from '../transport.ts';
 import type { BindDatagrams } from '../udp/sockets.ts';
 import { UdpPackets } from '../udp/udp-packets.ts';
-import { Inbound } from './inbound.ts';
-import {
-  registerGauges,
-  type TcpTransportGauges,
-  type TcpTransportMetrics,
-  tcpTransportMetrics,
-} from './metrics.ts';
-import {
-  type TcpTransportOptions,
-  type TcpTransportSettings,
-  tcpTransportDefaults,
-} from './options.ts';
+import type { Inbound } from './inbound.ts';
+import { registerGauges, type TcpTransportGauges, type TcpTransportMetrics } from './metrics.ts';
+import type { TcpTransportOptions, TcpTransportSettings } from './options.ts';
 import { PacketSender } from './packet-sender.ts';
-import { ConnectionPool } from './persistent/pool.ts';
+import type { ConnectionPool } from './persistent/pool.ts';
 import type { TcpListener, TcpSocket, TcpSockets } from './sockets.ts';
 import { TcpStream } from './tcp-stream.ts';
 import { MESSAGES_TYPE, STREAM_TYPE } from './wire.ts';
@@ -56,101 +46,13 @@ const PREFIXES = {
   messages: Uint8Array.of(MESSAGES_TYPE),
 } as const;
 
-/** What {@link openTcpTransport} needs. */
+/** What `openTcpTransport()` needs. */
 export interface OpenTcpTransportOptions extends Omit<TcpTransportOptions, 'seeds'> {
   readonly sockets: TcpSockets;
   readonly interfaces: readonly NetworkInterface[];
   readonly seeds?: readonly Seed[];
   /** With this, packets go over UDP and streams have no first byte: HashiCorp's network. */
   readonly datagrams?: BindDatagrams | undefined;
-}
-
-/**
- * A transport over the given sockets. It listens on all bind addresses, or on none if one of them fails.
- *
- * @throws {BindError} if an address is no IP or cannot be listened on.
- * @throws {AdvertiseError} if there is no address that other members could dial.
- */
-export async function openTcpTransport(
-  options: OpenTcpTransportOptions,
-): Promise<ClosableTransport> {
-  const { runtime, sockets, interfaces, datagrams } = options;
-  const settings = { ...tcpTransportDefaults, ...options };
-  const registerer = asRegisterer(options.metrics ?? noMetrics);
-  const metrics = tcpTransportMetrics(registerer);
-  const udp = datagrams && new UdpPackets(settings, runtime, registerer);
-  const network = udp ? 'hashicorp' : 'dskit';
-  const listeners: TcpListener[] = [];
-  let pool: ConnectionPool | undefined;
-  const inbound = new Inbound({
-    settings,
-    runtime,
-    metrics,
-    network,
-    onPersistent: (socket, received) => (pool ? pool.accept(socket, received) : socket.destroy()),
-    shed: () => {
-      for (const listener of listeners) listener.shed();
-    },
-  });
-  try {
-    const addresses = settings.bindAddresses.length > 0 ? settings.bindAddresses : ['0.0.0.0'];
-    for (const host of addresses) checkBindAddress(host);
-    for (const host of addresses) {
-      // If the first listener took a free port, the others use the same.
-      const port = settings.bindPort || (listeners[0]?.port ?? 0);
-      const listener = await sockets.listen({ host, port }, inbound);
-      listeners.push(listener);
-      if (datagrams) await udp?.bind(datagrams, { host, port: listener.port });
-    }
-    const advertised = chooseAdvertised({
-      advertiseAddress: settings.advertiseAddress,
-      advertisePort: settings.advertisePort,
-      bindAddress: addresses[0] ?? '',
-      boundPort: listeners[0]?.port ?? settings.bindPort,
-      interfaces,
-      seeds: options.seeds ?? [],
-    });
-    const sender = formatAddress(advertised.address);
-    const packets = udp ?? new PacketSender({ settings, runtime, metrics, sockets, sender });
-    if (udp === undefined && settings.persistentConnections !== false) {
-      pool = new ConnectionPool({
-        settings,
-        runtime,
-        metrics,
-        sockets,
-        advertised: advertised.address,
-        budget: inbound.budget,
-        onPacket: (packet) => inbound.deliverPacket(packet),
-        onRejected: (remote, reason) => inbound.reject(remote, reason),
-        sendAlone: (to, packet) => packets.send(to, packet),
-      });
-    }
-    return new TcpTransport({
-      settings,
-      network,
-      runtime,
-      registerer,
-      metrics,
-      sockets,
-      listeners,
-      advertised,
-      inbound,
-      packets,
-      pool,
-    });
-  } catch (error) {
-    inbound.close();
-    await Promise.all([udp?.close(0), ...listeners.map((listener) => listener.close())]);
-    sockets.close();
-    throw error;
-  }
-}
-
-function checkBindAddress(host: string): void {
-  if (parseIp(host) !== undefined) return;
-  throw new BindError(
-    `bind address ${JSON.stringify(host)} is not an IP address or a host name; -memberlist.bind-addr takes no port`,
-  );
 }
 
 interface Parts {
@@ -167,7 +69,8 @@ interface Parts {
   readonly pool: ConnectionPool | undefined;
 }
 
-class TcpTransport implements ClosableTransport {
+/** Sends packets and dials streams, and closes what `openTcpTransport()` has opened. */
+export class TcpTransport implements ClosableTransport {
   readonly advertised: Address;
   readonly advertisedIp: Uint8Array;
   readonly network: Network;

@@ -1,9 +1,9 @@
 import { type MemoryMetrics, memoryMetrics } from '@ml/metrics';
 import { type RecordingLogger, recordingLogger } from '@ml/runtime';
 import { VirtualRuntime } from '@ml/runtime/virtual';
+import { openTcpTransport } from '../../src/tcp/open-transport.ts';
 import type { TcpTransportSettings } from '../../src/tcp/options.ts';
 import type { TcpSocket } from '../../src/tcp/sockets.ts';
-import { openTcpTransport } from '../../src/tcp/tcp-transport.ts';
 import type { ClosableTransport, Packet, Stream } from '../../src/transport.ts';
 import { MemoryNetwork, type MemorySocket } from './memory-sockets.ts';
 

@@ -3,8 +3,8 @@ import { seededRandom } from '@ml/runtime';
 import { VirtualRuntime } from '@ml/runtime/virtual';
 import { concatBytes, decodeUtf8 } from '@ml/wire';
 import { describe, expect, test, vi } from 'vitest';
+import { openTcpTransport } from '../../src/tcp/open-transport.ts';
 import { encodeFrame, FrameDecoder, MAX_BODY_BYTES } from '../../src/tcp/persistent/frames.ts';
-import { openTcpTransport } from '../../src/tcp/tcp-transport.ts';
 import { memoryMember } from '../helpers/memory-member.ts';
 import { MemoryNetwork } from '../helpers/memory-sockets.ts';
 
