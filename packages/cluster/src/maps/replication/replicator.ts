@@ -1,12 +1,4 @@
-import {
-  LimitedLog,
-  type Random,
-  type Runtime,
-  sleep,
-  type Timer,
-  timeoutSignal,
-  untilAborted,
-} from '@ml/runtime';
+import { LimitedLog, type Runtime, sleep, timeoutSignal, untilAborted } from '@ml/runtime';
 import { isUnhandled } from '../../messages/failure.ts';
 import type { FeatureContext } from '../../peers/context.ts';
 import type { Search } from '../../peers/search.ts';
@@ -24,17 +16,8 @@ import { Leases } from './leases.ts';
 import { type Link, Links } from './links.ts';
 import { type Phase, TOPIC } from './protocol.ts';
 import { QuorumWrite } from './quorum-write.ts';
+import { SyncSchedule } from './sync-schedule.ts';
 
-/** How often the root is compared with a random peer. */
-const SYNC_INTERVAL_MS = 1000;
-/**
- * Writers push until they are acknowledged, so only a change of members leaves differences behind. This long after the last
- * one, the root is compared less often.
- */
-const CALM_AFTER_MS = 10_000;
-const CALM_SYNC_INTERVAL_MS = 5000;
-/** The interval for an empty table, once the members have not changed for as long. Many programs use no map. */
-const EMPTY_SYNC_INTERVAL_MS = 60_000;
 const SEARCH_POLL_MS = 100;
 /** How long reads wait when a loaded member catches up again. */
 const RELOAD_LIMIT_MS = 5000;
@@ -69,10 +52,10 @@ export class Replicator {
   readonly leases: Leases;
   readonly #options: ReplicatorOptions;
   readonly #runtime: Runtime;
-  readonly #random: Random;
   readonly #log: LimitedLog;
   readonly #links: Links;
   readonly #antiEntropy: AntiEntropy;
+  readonly #schedule: SyncSchedule;
   /** Links with a comparison in progress that nobody waits for. A link has at most one. */
   readonly #syncing = new Set<Link>();
   /** Ids of the peers of earlier releases that this member has copied from. */
@@ -85,15 +68,13 @@ export class Replicator {
   #mustReload: boolean = false;
   /** Set once. From then on this member takes no handover, and its peers offer none. */
   #isLeaving: boolean = false;
-  /** The next comparison with a random peer. Defined whenever there is a link, until the cluster is closed. */
-  #syncTimer: Timer | undefined;
 
   constructor(options: ReplicatorOptions) {
     const { context, table } = options;
     const { runtime, members } = context;
     this.#options = options;
     this.#runtime = runtime;
-    this.#random = runtime.random.fork('maps');
+    const random = runtime.random.fork('maps');
     this.#log = new LimitedLog(runtime, { intervalMs: LOG_INTERVAL_MS });
     this.#links = new Links({
       context,
@@ -131,7 +112,10 @@ export class Replicator {
       await this.#copy(from, pull);
       from.hasMore = false;
     });
-    peers.watch(() => this.#syncWithin(SYNC_INTERVAL_MS));
+    const onDue = (link: Link): void => {
+      if (this.loading() === undefined) void this.#syncUnwatched(link);
+    };
+    this.#schedule = new SyncSchedule({ context, random, table, links: this.#links, onDue });
     // The others have stopped waiting for this member, and may have acknowledged writes that it lacks.
     members.health.watchAbsence((absence) => {
       if (absence === 'excluded') {
@@ -262,7 +246,7 @@ export class Replicator {
   }
 
   close(): void {
-    this.#syncTimer?.[Symbol.dispose]();
+    this.#schedule.close();
     this.#links.close();
     this.leases.close();
   }
@@ -316,28 +300,6 @@ export class Replicator {
     else this.#options.provenance.add(historyOf(history));
     this.#options.provenance.join(lineageOf(Object(history).lineage));
     return true;
-  }
-
-  /** Schedules the next comparison with a random peer, unless it comes soon enough. */
-  #syncWithin(ms: number): void {
-    const { clock, timers } = this.#runtime;
-    const isSoon = (this.#syncTimer?.deadline ?? Number.POSITIVE_INFINITY) <= clock.now() + ms;
-    if (isSoon || this.#options.context.signal.aborted) return;
-    this.#syncTimer?.[Symbol.dispose]();
-    this.#syncTimer = timers.after(ms, () => {
-      const links = this.#links.all;
-      this.#syncTimer = undefined;
-      const link = links.length > 0 ? links[this.#random.int(links.length)] : undefined;
-      if (link === undefined) return;
-      if (this.loading() === undefined) void this.#syncUnwatched(link);
-      this.#syncWithin(this.#syncIntervalMs(clock.now() - this.#links.peers.changedAt));
-    });
-  }
-
-  #syncIntervalMs(calmMs: number): number {
-    if (calmMs <= CALM_AFTER_MS) return SYNC_INTERVAL_MS;
-    const isUnused = calmMs > EMPTY_SYNC_INTERVAL_MS && this.#options.table.isEmpty;
-    return isUnused ? EMPTY_SYNC_INTERVAL_MS : CALM_SYNC_INTERVAL_MS;
   }
 
   #onAdded(link: Link): void {
