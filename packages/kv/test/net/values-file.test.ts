@@ -1,8 +1,9 @@
 import { chmod, lstat, mkdtemp, readdir, readFile, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, test } from 'vitest';
-import { joinKv } from '../../src/node.ts';
+import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
+import { joinKv, valuesFile } from '../../src/node.ts';
+import { SaveConflictError } from '../../src/values/file-format.ts';
 
 let folder: string;
 beforeEach(async () => {
@@ -10,7 +11,7 @@ beforeEach(async () => {
 });
 afterEach(() => rm(folder, { recursive: true }));
 
-const open = (valuesFile: string) => joinKv({ host: '127.0.0.1', port: 0, log: false, valuesFile });
+const open = (path: string) => joinKv({ host: '127.0.0.1', port: 0, log: false, valuesFile: path });
 
 // On Windows, a link to a file needs a privilege.
 const testWithLinks = test.skipIf(process.platform === 'win32');
@@ -65,4 +66,38 @@ test('members that save into one file at the same moment lose no write', async (
   await Promise.all(members.map((kv) => kv.close()));
   await using next = await open(path);
   expect(await next.values().list()).toHaveLength(4);
+});
+
+test('an empty path is refused, instead of meaning the working directory', () => {
+  expect(() => valuesFile('')).toThrow('the path of the values file is empty');
+});
+
+describe.skipIf(process.platform === 'win32')("another user's file in a sticky folder", () => {
+  let path: string;
+  beforeEach(async () => {
+    path = join(folder, 'values');
+    await writeFile(path, '');
+    await chmod(folder, 0o1700);
+    const stranger = process.geteuid() + 1;
+    const user = vi.spyOn(process, 'geteuid').mockReturnValue(stranger);
+    return () => user.mockRestore();
+  });
+
+  test('is written in place, whether it grows, shrinks or keeps its size', async () => {
+    const [file, { ino }] = [valuesFile(path), await lstat(path)];
+    await file.read();
+    expect(file.isAtomic).toBe(false);
+    for (const text of ['grüße aus Köln', 'short', 'other']) {
+      await file.write(text);
+      expect([await file.read(), (await lstat(path)).ino]).toEqual([text, ino]);
+    }
+  });
+
+  test('keeps what another process has saved since the last read', async () => {
+    const file = valuesFile(path);
+    await file.read();
+    await writeFile(path, 'theirs');
+    await expect(file.write('ours')).rejects.toThrow(SaveConflictError);
+    expect(await file.read()).toBe('theirs');
+  });
 });
