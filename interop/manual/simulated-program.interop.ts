@@ -152,9 +152,10 @@ test('ml-sim ends on SIGTERM as process 1 of a container', async () => {
       'run',
       'big-cluster',
       '--set=duration=100h',
+      '--progress',
     ],
   });
-  await container.line(/^SEED/, 120_000);
+  await container.line(/x real time/, 120_000);
   const { pid } = container;
   kill(Number(readFileSync(`/proc/${pid}/task/${pid}/children`, 'utf8')), 'SIGTERM');
   expect(await container.endWithin(30_000)).toMatchObject({ code: 143 });

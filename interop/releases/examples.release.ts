@@ -18,7 +18,7 @@ import { scratchFolder } from '../harness/scratch.ts';
 
 /** Node loads the linked builds, as it would load installed packages. */
 const VITEST_CONFIG = `export default {
-  test: { testTimeout: 60_000, maxWorkers: 1, server: { deps: { external: [/[/]dist[/]/] } } },
+  test: { testTimeout: 180_000, maxWorkers: 1, server: { deps: { external: [/[/]dist[/]/] } } },
 };`;
 
 /** Copies the examples of a release, with its third-party dependencies and today's `@ml/*`. */
@@ -50,7 +50,7 @@ function upgradedExamples(release: string) {
   return project;
 }
 
-/** Gives two racy released tests the waits that today's have. Their assertions stay. */
+/** Gives released tests the waits that today's have. Their assertions stay. */
 function patchWaits(project: string) {
   const patch = (path: string, edit: (released: string, current: string) => string) => {
     if (!existsSync(join(project, path))) return;
@@ -72,6 +72,12 @@ function patchWaits(project: string) {
       )
       .replace(/await Promise.all\(\[start.*/, '$& const joinedAt = Date.now();'),
   );
+  // Their limits only catch a hang, and were too short for a busy machine.
+  for (const name of ['cache', 'chat', 'once-a-night']) {
+    patch(`examples/${name}/test/${name}.test.ts`, (released) =>
+      released.replace(/, (\d\d_000\);)$/gm, ', 3 * $1'),
+    );
+  }
 }
 
 /** The examples with tests that no later release has unchanged. */
