@@ -64,7 +64,10 @@ function Footer({ self }: { readonly self: string }): JSX.Element {
 function useTitle(title: string): void {
   const now = live.snapshot.value;
   const down = now?.instances.filter((instance) => toneOf(instance) === 'bad').length ?? 0;
-  const ofTasks = tasks.view.value && TASK_TONES[tasksVerdict(tasks.view.value)];
+  // A hidden tab does not ask for the tasks, so only the ring tells it of lost workers.
+  const isOutdated = document.hidden && (down > 0 || now?.instances.length === 0);
+  const view = isOutdated ? undefined : tasks.view.value;
+  const ofTasks = view && TASK_TONES[tasksVerdict(view)];
   const tone = ofTasks ?? (now === undefined ? 'move' : verdictOf(now.cluster).tone);
   useEffect(() => {
     document.title = `${down > 0 ? `${down} down, ` : ''}${title} · ml-server`;
