@@ -59,7 +59,7 @@ export class SyncChannel {
     try {
       await this.#memberlist()?.sendReliable(to, message);
     } catch (err) {
-      this.#log.debug({ member: to.name, err }, 'a sync message was not sent');
+      this.#log.debug({ to: to.address, err }, 'a sync message was not sent');
     }
   }
 }

@@ -32,7 +32,7 @@ export function openTaskChannel(
   parts: TaskParts,
   channel: SyncChannel,
 ): OpenTaskChannel {
-  const sender = new TaskSender(channel, parts.memberlist, runtime.log);
+  const sender = new TaskSender(channel);
   const handover = new HandoverExchange(runtime, parts, sender);
   const reports = new TaskReports(runtime, parts.memberlist, sender);
   channel.handle(HANDOVER_FIELD, (bytes) => handover.receive(bytes));
