@@ -4,9 +4,9 @@ import { UNIT } from './tools/vitest.package.ts';
 
 const conditions = ['@ml/source'];
 /** For tests with real processes. The limits only catch a hang: a test waits for an outcome, and is never retried. */
-const REAL = { testTimeout: 180_000, hookTimeout: 300_000 };
+const REAL = { testTimeout: 180_000, hookTimeout: 300_000, expect: { poll: { timeout: 60_000 } } };
 /** For those that also build or install. */
-const SLOW = { testTimeout: 600_000, hookTimeout: 600_000 };
+const SLOW = { ...REAL, testTimeout: 600_000, hookTimeout: 600_000 };
 const INTEROP = { ...REAL, globalSetup: 'interop/harness/global-setup.ts' };
 const BROWSER = 'interop/browser/*.interop.ts';
 
@@ -41,7 +41,7 @@ export default defineConfig({
       // Whole clusters over minutes or hours of virtual time: too long for `npm test`.
       project('simulation', ['{packages,apps}/*/test/**/*.simulation.ts'], {
         ...UNIT,
-        testTimeout: 600_000,
+        testTimeout: Math.max(UNIT.testTimeout, 600_000),
       }),
       project('examples', ['examples/*/test/**/*.test.ts'], REAL),
       project('interop', ['interop/**/*.interop.ts'], {

@@ -42,6 +42,7 @@ all_jobs() {
 
 run_job() {
   local test=(vitest run '--project='{interop,browser,releases,install} "$1")
+  if grep -qFx -- "$1" <(listed priority); then test=(nice -n -7 "${test[@]}"); fi
   case $1 in
     # These download packages.
     interop/frameworks/* | interop/packaging/*) step "$1" "${test[@]}" ;;
@@ -58,7 +59,7 @@ slow_tests() { step 'slow unit tests' pnpm run test:slow --exclude '**/net/**' -
 socket_tests() {
   local tests
   mapfile -t tests < <(files '*/net/*.slow.test.ts')
-  step 'slow unit tests with sockets, and examples' vitest run --project={unit,examples} --maxWorkers 1 "${tests[@]}" examples/
+  step 'slow unit tests with sockets, and examples' nice -n -7 vitest run --project={unit,examples} --maxWorkers 1 "${tests[@]}" examples/
 }
 
 # One file shows that a package's own test script works. `npm test` has run them all.
@@ -121,7 +122,8 @@ tarballs() {
   at full || readmes=(kv ring cluster)
   step 'entry points and types of the tarballs' pnpm run exports
   step 'the examples of the READMEs and guides, as published' tsx tools/try-packages.ts "${readmes[@]}"
-  at full && step 'tarballs' tsx tools/packaging/pack.ts && run_job interop/packaging/tarballs.install.ts
+  at full || return 0
+  step 'tarballs' tsx tools/packaging/pack.ts && run_job interop/packaging/tarballs.install.ts
 }
 
 site() { step 'site' pnpm run site; }

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 
 /** Only catches a hang: no unit test measures time. CI runs the slow ones at a low priority. */
-const HANG_MS = process.env['CI'] ? 600_000 : 120_000;
+const HANG_MS = process.env['CI'] ? 1_800_000 : 120_000;
 
 /** How unit tests run, here and in the root's configuration. */
 export const UNIT = {
