@@ -1,11 +1,11 @@
 import type { JSX } from 'preact';
 import { useEffect, useMemo } from 'preact/hooks';
 import { clock } from '../src/contract/format.ts';
-import { tasksVerdict } from '../src/contract/task-words.ts';
 import { address } from './address.ts';
 import { live } from './data/live.ts';
 import { tasks } from './data/tasks.ts';
 import { toneOf } from './model/condition.ts';
+import { iconTone } from './model/tones.ts';
 import { verdictOf } from './model/verdict.ts';
 import { Header } from './parts/header.tsx';
 import { Problem } from './parts/problem.tsx';
@@ -13,7 +13,6 @@ import { StatusLine } from './parts/status-line.tsx';
 import { hideTip, Tooltip } from './parts/tooltip.tsx';
 import { ROOT } from './root.ts';
 import { VIEWS, viewOf } from './views/index.ts';
-import { TASK_TONES } from './views/tasks.tsx';
 
 /** The whole page: what is the same everywhere, and the view that the address names. */
 export function App(): JSX.Element {
@@ -63,12 +62,10 @@ function Footer({ self }: { readonly self: string }): JSX.Element {
 /** The title and the icon of the tab show the state too. */
 function useTitle(title: string): void {
   const now = live.snapshot.value;
-  const down = now?.instances.filter((instance) => toneOf(instance) === 'bad').length ?? 0;
-  // A hidden tab does not ask for the tasks, so only the ring tells it of lost workers.
-  const isOutdated = document.hidden && (down > 0 || now?.instances.length === 0);
-  const view = isOutdated ? undefined : tasks.view.value;
-  const ofTasks = view && TASK_TONES[tasksVerdict(view)];
-  const tone = ofTasks ?? (now === undefined ? 'move' : verdictOf(now.cluster).tone);
+  const instances = now?.instances.map(toneOf) ?? [];
+  const down = instances.filter((one) => one === 'bad').length;
+  const ring = now === undefined ? 'move' : verdictOf(now.cluster).tone;
+  const tone = iconTone({ ring, instances, tasks: tasks.view.value, isHidden: document.hidden });
   useEffect(() => {
     document.title = `${down > 0 ? `${down} down, ` : ''}${title} · ml-server`;
   }, [title, down]);

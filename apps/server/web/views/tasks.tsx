@@ -12,18 +12,10 @@ import {
 } from '../../src/contract/task-words.ts';
 import { goTo, instanceLink, linkTo } from '../address.ts';
 import { TASKS_PER_PAGE, tasks } from '../data/tasks.ts';
-import type { Tone } from '../model/condition.ts';
+import { TASK_TONES } from '../model/tones.ts';
 import { Pill } from '../parts/pill.tsx';
 import { Overview } from './overview.tsx';
 import type { ViewProps } from './view.ts';
-
-export const TASK_TONES: Readonly<Record<ReturnType<typeof tasksVerdict>, Tone>> = {
-  Failing: 'bad',
-  Unknown: 'warn',
-  Overlapping: 'warn',
-  Moving: 'move',
-  Healthy: 'ok',
-};
 
 /** The overview of a ring with tasks shows who runs them. That of any other ring shows its replicas. */
 export function TasksOrReplicas({ snapshot }: ViewProps): JSX.Element {
