@@ -1,10 +1,7 @@
 import type { Transport } from '@ml/transport';
-import { describe, expect, test, vi } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { gossipPresets } from '../src/index.ts';
 import { Cluster, type ClusterNode, seen, stateOf } from './cluster.ts';
-
-// These tests simulate minutes. That takes seconds of real time, and more on a busy machine.
-vi.setConfig({ testTimeout: 60_000 });
 
 function first(nodes: readonly ClusterNode[]): ClusterNode {
   const [node] = nodes;

@@ -1,9 +1,6 @@
-import { describe, expect, test, vi } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { buildPackets, encodeMessage, type PacketMessage } from '../src/wire/index.ts';
 import { Cluster, type ClusterNode, seen, stateOf } from './cluster.ts';
-
-// These tests simulate minutes. That takes seconds of real time, and more on a busy machine.
-vi.setConfig({ testTimeout: 30_000 });
 
 const MAX = 0xffff_ffff;
 

@@ -1,5 +1,5 @@
 import { DialError } from '@ml/transport';
-import { describe, expect, test, vi } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import {
   type Delegate,
   JoinError,
@@ -8,9 +8,6 @@ import {
   NoResponseError,
 } from '../src/index.ts';
 import { Cluster, seen, stateOf } from './cluster.ts';
-
-// These tests simulate minutes. That takes seconds of real time, and more on a busy machine.
-vi.setConfig({ testTimeout: 60_000 });
 
 /** A delegate with metadata and a state. It sends the messages in `waiting`, and puts what it receives into `heard`. */
 function application(meta = ''): Delegate & {

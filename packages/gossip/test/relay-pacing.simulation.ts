@@ -67,5 +67,4 @@ test.each([
     expect(paced.p99).toBeLessThan(without.p99 * 1.05);
     expect(paced.reached).toBeGreaterThan(without.reached - 0.001);
   },
-  120_000,
 );

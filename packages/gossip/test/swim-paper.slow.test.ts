@@ -1,9 +1,6 @@
-import { describe, expect, test, vi } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import type { GossipConfig } from '../src/index.ts';
 import { Cluster, type ClusterNode, seen, stateOf } from './cluster.ts';
-
-// These tests simulate minutes. That takes seconds of real time, and more on a busy machine.
-vi.setConfig({ testTimeout: 60_000 });
 
 /** The protocol of the SWIM paper: without stream pings and without the parts of Lifeguard. */
 const SWIM: Partial<GossipConfig> = {

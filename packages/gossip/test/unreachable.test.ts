@@ -1,10 +1,7 @@
 import type { Address, Transport } from '@ml/transport';
-import { expect, test, vi } from 'vitest';
+import { expect, test } from 'vitest';
 import { gossipPresets, type MemberEvent } from '../src/index.ts';
 import { Cluster, type ClusterNode, seen } from './cluster.ts';
-
-// These tests simulate minutes. That takes seconds of real time, and more on a busy machine.
-vi.setConfig({ testTimeout: 30_000 });
 
 const WRONG_IP = Uint8Array.of(10, 99, 99, 99);
 

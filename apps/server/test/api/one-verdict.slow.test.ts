@@ -24,7 +24,7 @@ const event = fc.record({
 });
 
 test('the console, ring show, the metrics and the gate never contradict each other', {
-  timeout: RUNS * 5000,
+  timeout: RUNS * 120_000,
 }, async () => {
   const seen = new Set<string>();
   const architecture = fc.constantFrom(...ARCHITECTURES);

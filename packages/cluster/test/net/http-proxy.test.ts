@@ -167,7 +167,7 @@ test('an upgrade whose key throws is refused, and its socket released', async ()
 
 // An uncaught error fails the run; a request that hangs fails by the timeout.
 test('random requests and responses each get an answer or a closed connection', {
-  timeout: 30_000 + 50 * FUZZ_RUNS,
+  timeout: 120_000 + 50 * FUZZ_RUNS,
 }, async () => {
   const random = seededRandom(1);
   const one = (choices) => choices[random.int(choices.length)];

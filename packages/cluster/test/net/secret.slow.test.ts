@@ -90,30 +90,21 @@ test('without the secret a process can neither join, read nor write', async () =
 test.each([
   ['with a secret shows nothing', newSecret(), []],
   ['without one shows everything', undefined, ['label', 'meta', 'request', 'answer', 'value']],
-])(
-  'a capture of the traffic %s',
-  async (_what, secret, readable) => {
-    const words = ['label', 'meta', 'request', 'answer', 'value'];
-    const capture: Buffer[][] = [];
-    const options = { secret, label: 'the-label', meta: { note: 'the-meta' } };
-    await using a = await tapped(capture, options);
-    await using b = await tapped(capture, { ...options, join: a.address });
-    await vi.waitFor(() => expect(a.members).toHaveLength(2), LIMIT_MS);
-    b.handle('ask', () => 'the-answer');
-    expect(await a.request(b.self, 'ask', 'the-request', { timeoutMs: LIMIT_MS })).toBe(
-      'the-answer',
-    );
-    await a.map('notes').set('one', 'the-value');
-    await vi.waitFor(
-      async () => expect(await b.map('notes').get('one')).toBe('the-value'),
-      LIMIT_MS,
-    );
+])('a capture of the traffic %s', async (_what, secret, readable) => {
+  const words = ['label', 'meta', 'request', 'answer', 'value'];
+  const capture: Buffer[][] = [];
+  const options = { secret, label: 'the-label', meta: { note: 'the-meta' } };
+  await using a = await tapped(capture, options);
+  await using b = await tapped(capture, { ...options, join: a.address });
+  await vi.waitFor(() => expect(a.members).toHaveLength(2), LIMIT_MS);
+  b.handle('ask', () => 'the-answer');
+  expect(await a.request(b.self, 'ask', 'the-request', { timeoutMs: LIMIT_MS })).toBe('the-answer');
+  await a.map('notes').set('one', 'the-value');
+  await vi.waitFor(async () => expect(await b.map('notes').get('one')).toBe('the-value'), LIMIT_MS);
 
-    const bytes = Buffer.concat(capture.flat());
-    expect(words.filter((word) => bytes.includes(`the-${word}`))).toEqual(readable);
-  },
-  60_000,
-);
+  const bytes = Buffer.concat(capture.flat());
+  expect(words.filter((word) => bytes.includes(`the-${word}`))).toEqual(readable);
+});
 
 test('an open cluster moves to a secret and rotates it, one member at a time', async () => {
   const [old, next] = [newSecret(), newSecret()];

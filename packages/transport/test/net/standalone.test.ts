@@ -24,7 +24,7 @@ describe.each(['dskit', 'hashicorp'] as const)('on the network %s', (network) =>
     await Promise.all(texts.map((text) => transport.send(at, Buffer.from(text))));
     await until(() => received.length === texts.length);
     expect(new Set(received)).toEqual(new Set(texts));
-  }, 30_000);
+  });
 
   test('packets and streams reach localhost', async () => {
     const { transport, received, at } = await open();
