@@ -10,7 +10,7 @@ async function watched(link) {
     await runtime.runFor(50);
     return await runtime.settle(kv.taskChannel.list(kv.memberlist.member(worker.kv.name), key));
   };
-  return { ...world, ...worker, list };
+  return { ...world, ...worker, asker: kv, list };
 }
 
 test.each([{}, { mode: 'datagram', loss: 0.1 }])(
@@ -57,6 +57,14 @@ test('a worker that does not answer is unknown', async () => {
   ring.runPerKey(['a'], vi.fn());
   pause();
   expect(await list()).toBeUndefined();
+});
+
+test('a crashed member is unknown although another one answers at its address', async () => {
+  const { runtime, ring, kv, asker, list } = await watched();
+  ring.runPerKey(['a'], vi.fn());
+  expect(await list()).toHaveLength(1);
+  const crashed = { ...asker.memberlist.member(kv.name), name: 'predecessor' };
+  expect(await runtime.settle(asker.taskChannel.list(crashed, ring.ring.key))).toBeUndefined();
 });
 
 test('with balance, the warning about unserved keys names the maxTasks that suffices', async () => {

@@ -32,8 +32,9 @@ export interface ReportMessage {
   readonly ticket: number;
   /** From 0. */
   readonly page: number;
-  /** In a request: the asker's name, and the key of the ring. */
+  /** The sender's name. */
   readonly from: string;
+  /** In a request: the key of the ring. */
   readonly ring: string;
   /** At least 1 in an answer, and 0 in a request. */
   readonly pageCount: number;

@@ -54,7 +54,8 @@ export class TaskReports implements Disposable {
     const calls = new Map<string, TaskReport>();
     for (let page = 0; ; page += 1) {
       const answer = await this.#request(member, { ticket, page, ring, from: self.name });
-      if (answer === undefined || answer.pageCount > MAX_PAGES) return undefined;
+      // A crashed member stays listed for a while, and a new process may have its address.
+      if (answer?.from !== member.name || answer.pageCount > MAX_PAGES) return undefined;
       for (const report of answer.reports) {
         const id = JSON.stringify([report.instance, report.call]);
         calls.set(id, { ...report, tasks: (calls.get(id)?.tasks ?? []).concat(report.tasks) });
@@ -99,12 +100,15 @@ export class TaskReports implements Disposable {
   }
 
   #answer({ ticket, page, from, ring }: ReportMessage): void {
-    const to = this.#memberlist()?.member(from);
-    if (to === undefined || (page > 0 && !this.#snapshots.has(ticket))) return;
+    const memberlist = this.#memberlist();
+    const to = memberlist?.member(from);
+    if (memberlist === undefined || to === undefined) return;
+    if (page > 0 && !this.#snapshots.has(ticket)) return;
     const pages = this.#snapshots.get(ticket) ?? this.#own(ring).flatMap(pagesOf);
     if (pages.length > 1) this.#snapshots.set(ticket, pages);
     const [pageCount, reports] = [Math.max(1, pages.length), pages.slice(page, page + 1)];
-    void this.#sender.send(to, encodeReportMessage({ ticket, page, pageCount, reports }));
+    const answer = { ticket, page, from: memberlist.self.name, pageCount, reports };
+    void this.#sender.send(to, encodeReportMessage(answer));
   }
 }
 
