@@ -2,7 +2,7 @@
  * Gives decoders and state machines random input:
  *
  *   pnpm fuzz                                   lists the targets
- *   pnpm fuzz <target> --seconds 60 --seed 7    runs one target, or each with `all`
+ *   pnpm fuzz <target> --seconds 60 --seed 7    runs one target for that much CPU time, or each with `all`
  *   pnpm fuzz <target> --input 0a1b             runs one input, as a failure prints it
  *
  * `all` also runs a decoder with a planted bug, and fails if that is not found.

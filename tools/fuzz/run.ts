@@ -3,13 +3,19 @@ import { fnv1a } from '../../packages/wire/src/index.ts';
 import { randomInput, shrunk } from './mutate.ts';
 import type { FuzzTarget } from './target.ts';
 
-/** Longer than any input may take. */
+/** More CPU time than any input may take. */
 const MAX_INPUT_MS = 2000;
 
 /** An input that has not come to its end by then never will. */
-const MAX_SETTLE_MS = 20_000;
+const MAX_SETTLE_MS = 240_000;
 
-/** How long to run a target, and from which seed its inputs are drawn. */
+/** By the wall clock, a busy machine would try few inputs, and take each for slow. */
+function cpuMs(): number {
+  const { user, system } = process.cpuUsage();
+  return (user + system) / 1000;
+}
+
+/** How much CPU time a target gets, and from which seed its inputs are drawn. */
 export interface FuzzOptions {
   readonly seconds: number;
   readonly seed: number;
@@ -38,7 +44,7 @@ async function search(
   options: FuzzOptions,
 ): Promise<{ readonly inputs: number; readonly failed?: Uint8Array }> {
   const random = seededRandom(options.seed);
-  const endMs = performance.now() + options.seconds * 1000;
+  const endMs = cpuMs() + options.seconds * 1000;
   let inputs = 0;
   do {
     const input = randomInput(random, target.seeds ?? []);
@@ -51,16 +57,16 @@ async function search(
     const fails = async (each: Uint8Array): Promise<boolean> =>
       (await errorOf(target, each)) !== undefined;
     return { inputs, failed: await shrunk(input, fails) };
-  } while (performance.now() < endMs);
+  } while (cpuMs() < endMs);
   return { inputs };
 }
 
 /** What a target throws for an input; undefined if it takes it. */
 export async function errorOf({ run }: FuzzTarget, input: Uint8Array): Promise<unknown> {
   let tookMs = 0;
-  // The first input may have to wait for the target to start, and any for a busy machine: slow is what is slow twice.
+  // The first input may have to wait for the target to start: slow is what is slow twice.
   for (let attempt = 0; attempt < 2; attempt++) {
-    const startMs = performance.now();
+    const startMs = cpuMs();
     try {
       // A copy, so that a target cannot change the input.
       const running = run(input.slice(), seededRandom(fnv1a(input)));
@@ -68,10 +74,10 @@ export async function errorOf({ run }: FuzzTarget, input: Uint8Array): Promise<u
     } catch (error) {
       return error;
     }
-    tookMs = performance.now() - startMs;
+    tookMs = cpuMs() - startMs;
     if (tookMs < MAX_INPUT_MS) return undefined;
   }
-  return new RangeError(`the input took ${Math.round(tookMs)} ms`);
+  return new RangeError(`the input took ${Math.round(tookMs)} ms of CPU time`);
 }
 
 /** Waits for a promise, but not for ever. */

@@ -1,4 +1,4 @@
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { canary } from '../fuzz/canary.ts';
 import { errorOf, fuzz } from '../fuzz/run.ts';
 
@@ -22,4 +22,23 @@ test('the same seed gives the same inputs', async () => {
   }
   expect(seen[0]?.slice(0, 100)).toEqual(seen[1]?.slice(0, 100));
   expect(new Set(seen[0]).size).toBeGreaterThan(50);
+});
+
+test('time in which the process does not run neither fails an input nor ends the search', async () => {
+  let inputs = 0;
+  using _wall = vi.spyOn(performance, 'now').mockImplementation(() => inputs * 60_000);
+  using _cpu = vi
+    .spyOn(process, 'cpuUsage')
+    .mockImplementation(() => ({ user: inputs * 10_000, system: 0 }));
+  const run = () => void inputs++;
+  expect(await fuzz({ run }, { seconds: 1, seed: 1 })).toEqual({ inputs: 100 });
+});
+
+test('an input that always needs seconds of CPU time fails', async () => {
+  let runs = 0;
+  using _cpu = vi
+    .spyOn(process, 'cpuUsage')
+    .mockImplementation(() => ({ user: runs * 3e6, system: 0 }));
+  const error = await errorOf({ run: () => void runs++ }, Uint8Array.of(1));
+  expect(error.message).toBe('the input took 3000 ms of CPU time');
 });
