@@ -117,3 +117,20 @@ fresh_seeds() {
 }
 
 fresh_search() { step 'search: 100 fresh seeds' pnpm run search:guarantees --seeds 100 --first-seed "$ML_TEST_SEED"; }
+
+# One job, because each kind of tarball overwrites the other.
+tarballs() {
+  local readmes=()
+  at full || readmes=(kv ring cluster)
+  step 'entry points and types of the tarballs' pnpm run exports
+  step 'the examples of the READMEs and guides, as published' tsx tools/try-packages.ts "${readmes[@]}"
+  at full || return 0
+  step 'tarballs' tsx tools/packaging/pack.ts && run_job interop/packaging/tarballs.install.ts
+}
+
+site() { step 'site' pnpm run site; }
+
+kubernetes() {
+  step 'tarballs' tsx tools/packaging/pack.ts && step 'kubernetes: images' interop/kubernetes/images.sh || return
+  if at nightly; then run_job bench/kubernetes/main.ts; else step 'kubernetes' timeout 600 interop/kubernetes/run.sh; fi
+}
