@@ -203,3 +203,14 @@ describe('refusals', () => {
     expect(() => ring.runPerKey(SHARDS, idle, { handover: {} })).toThrow(message);
   });
 });
+
+test('a member whose seed is silent waits for its join, but runs all tasks within 15 s', async () => {
+  const { grow, start, runtime, served } = consumers();
+  const [seed] = await grow(1);
+  seed.crash();
+  await start(2, 1);
+  await runtime.runFor(11_000);
+  expect(served()).toBe(0);
+  await runtime.runFor(2000);
+  expect(served()).toBe(SHARDS.length);
+});

@@ -4,6 +4,8 @@ import type { Answer, Peer, Question } from './handover-messages.ts';
 /** Open questions are repeated, and silence is counted, in rounds of this length. */
 const ROUND_MS = 250;
 const MAX_SILENT_ROUNDS = 8;
+/** The seeds of a joining member may have failed, and their keys must have tasks again within 15 s. */
+const MAX_JOINING_ROUNDS = 12_000 / ROUND_MS;
 /** Members that get an unprompted answer when a key is released. Further ones have to ask again. */
 const MAX_ASKERS = 16;
 
@@ -55,7 +57,8 @@ interface Wait {
   readonly hold: Hold;
   ticket: number;
   roundsLeft: number;
-  isJoining: boolean;
+  /** For how many more rounds it waits for this member's join. */
+  joiningRounds: number;
   /** Addresses, not names, so that a restarted process answers for its predecessor. */
   readonly asked: Set<string>;
   /** Those of them that have not consented. */
@@ -164,7 +167,7 @@ export class Holds implements Disposable {
         ticket: 0,
         // The round that is under way does not count.
         roundsLeft: hold.request.timeoutMs / ROUND_MS + Number(this.#rounds !== undefined),
-        isJoining: this.#context.isJoining(),
+        joiningRounds: this.#context.isJoining() ? MAX_JOINING_ROUNDS : 0,
         asked: new Set(),
         open: new Map(),
         onAcquired,
@@ -204,7 +207,8 @@ export class Holds implements Disposable {
       wait.open.set(peer.addr, { peer, silentRounds: 0, isHolder: false });
       this.#ask(wait, peer);
     }
-    if (wait.open.size === 0 && !wait.isJoining && this.#isFirstHere(wait)) this.#grant(wait);
+    if (wait.open.size === 0 && wait.joiningRounds <= 0 && this.#isFirstHere(wait))
+      this.#grant(wait);
   }
 
   #ask(wait: Wait, peer: Peer): void {
@@ -216,7 +220,7 @@ export class Holds implements Disposable {
   #nextRound(): void {
     const [peers, isJoining] = [this.#context.peers(), this.#context.isJoining()];
     for (const wait of this.#waits.values()) {
-      wait.isJoining = isJoining;
+      wait.joiningRounds = isJoining ? wait.joiningRounds - 1 : 0;
       wait.roundsLeft -= 1;
       if (wait.roundsLeft > 0) {
         for (const open of wait.open.values()) this.#askAgain(wait, open);
