@@ -13,8 +13,13 @@ import { type Figure, writeFigures } from '../lib/report.ts';
 
 const { large } = parseArgs({ options: { large: { type: 'boolean' } } }).values;
 const SIZE = sized(large ? 200 : 50, 3);
-/** Instances in one process. Each has two sockets for each peer. */
-const GROUP = large ? 40 : 50;
+/**
+ * Instances in one process. After a long turn of their event loop, each reports the lag to every peer. With 40 of 200 in a
+ * process, those reports make the next turn long too, and the ring never settles.
+ */
+const GROUP = large ? 20 : 50;
+/** Between two starts, so that opening the connections does not fill the cores. */
+const START_GAP_MS = large ? 270 : 80;
 const WARM_MS = sized(70_000, 0);
 const IDLE_MS = sized(60_000, 2000);
 const CRASH_MS = sized(40_000, 2000);
@@ -27,24 +32,31 @@ interface Ring {
   readonly victim: Group;
 }
 
+function progress(text: string): void {
+  console.error(`${Math.round(process.uptime())} s: ${text}`);
+}
+
 async function form(worker: string): Promise<Ring> {
   const command = (from: number, to = Math.min(from + GROUP, SIZE - 1)): string[] => [
     process.execPath,
     worker,
     `from${from}`,
     `${to - from}`,
+    `${START_GAP_MS}`,
   ];
   const first: Group = new Program([...IN_NAMESPACE, ...command(0)]);
   const seed = await first.nextLine();
   const add = async (args: readonly string[]): Promise<Group> => {
     const group: Group = new Program(['nsenter', '--net', `--target=${first.pid}`, ...args, seed]);
     await group.nextLine();
+    progress(`the stores ${args[2]} run`);
     return group;
   };
   const survivors: [Group, ...Group[]] = [first];
   for (let from = GROUP; from < SIZE - 1; from += GROUP) survivors.push(await add(command(from)));
   const victim = await add(command(SIZE - 1, SIZE));
   for (const group of [...survivors, victim]) await group.ask('report');
+  progress('the ring has formed');
   return { survivors, victim };
 }
 
