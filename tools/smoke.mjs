@@ -6,7 +6,10 @@ import { createRequire } from 'node:module';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { joinCluster } from '@ml/cluster';
 
-setTimeout(() => process.exit(1), 60_000).unref();
+setTimeout(() => {
+  console.error('the process has not ended within a minute');
+  process.exit(1);
+}, 60_000).unref();
 
 // Every entry point can be required, and is the same copy as when it is imported.
 const require = createRequire(import.meta.url);

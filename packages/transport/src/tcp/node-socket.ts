@@ -129,7 +129,8 @@ export function resetSocket(socket: Socket): void {
   if (!isFinished) {
     // resetAndDestroy() refuses a TLS socket, and no public property leads to the TCP handle that destroy() closes.
     const handle = Reflect.get(socket, '_handle');
-    const tcp = handle?._parent;
+    // On Deno, a reset of that handle would keep the process alive.
+    const tcp = 'Deno' in globalThis ? undefined : handle?._parent;
     if (!('encrypted' in socket)) socket.resetAndDestroy();
     else if (typeof tcp?.reset === 'function') tcp.close = tcp.reset;
     else handle?.terminate?.(); // Bun
