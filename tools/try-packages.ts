@@ -19,8 +19,10 @@ import { codeBlocks, commandsOf, installedBy, isTriedAsPublished } from './code-
 
 const run = promisify(execFile);
 const root = fileURLToPath(new URL('..', import.meta.url));
-/** How long a program runs. One that goes on gets a SIGTERM, and has to end well. */
-const PROGRAM_LIMIT_MS = 20_000;
+/** A program that handles SIGTERM gets one after this time, and has to end well. */
+const SERVICE_MS = 20_000;
+/** Any other ends by itself. */
+const HANG_MS = 300_000;
 /** How long a command runs. A server that is still running at the limit passes. */
 const COMMAND_LIMIT_MS = 15_000;
 /** Examples mostly wait for these limits. They use the same ports, so each gets a network namespace. */
@@ -123,7 +125,8 @@ async function runProgram(
     await writeFile(join(folder, `${name}-typed.mts`), code);
     await compile(folder, `${name}-typed.mts`, ['--noEmit', '--skipLibCheck', '--types', 'node']);
   }
-  await run(ISOLATED, [execPath, `${name}.mjs`], { cwd: folder, timeout: PROGRAM_LIMIT_MS });
+  const timeout = code.includes('SIGTERM') ? SERVICE_MS : HANG_MS;
+  await run(ISOLATED, [execPath, `${name}.mjs`], { cwd: folder, timeout });
 }
 
 /** Also checks the types of our packages, by default without those of Node.js. @throws when something is wrong with them */

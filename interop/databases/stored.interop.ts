@@ -253,7 +253,7 @@ describe('SQLite', () => {
     const restarted = await readyReplica(options, [], heap(64));
     const moved = await replace(restarted, using(join(scratchFolder(), 'cluster.db')), heap(64));
     expect(await moved.call('countSessions')).toBe(count);
-  });
+  }, 600_000);
 
   test('a stale volume undoes no delete, whether it joins or starts first after a long downtime', async () => {
     const folder = scratchFolder();

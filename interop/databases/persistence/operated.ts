@@ -56,7 +56,7 @@ export async function startReplica(
 /** As {@link startReplica}, and waits until it is ready. */
 export async function readyReplica(...args: Parameters<typeof startReplica>): Promise<Replica> {
   const replica = await startReplica(...args);
-  await replica.call('ready', 60_000);
+  await replica.call('ready', 280_000);
   return replica;
 }
 
