@@ -134,3 +134,21 @@ test.each([0, 100, 1900].flatMap((ms) => ['basic', 'classic'].map((kind) => [kin
     expect([older.starts, older.tasks.owned.length]).toEqual([KEYS.length, KEYS.length]);
   },
 );
+
+test("a classic instance with a server's period that restarts after a crash, and soon stops, leaves no entry", async () => {
+  const { runtime, all, register } = await twins(3);
+  const [other, crashed, restarted] = all;
+  const options = {
+    lifecycler: 'classic',
+    config: { heartbeatPeriodMs: 15_000, heartbeatTimeoutMs: 60_000 },
+  };
+  await runtime.settle(register(other, { ...options, instance: { id: 'other' } }));
+  await runtime.settle(register(crashed, options));
+  await runtime.runFor(5000);
+  await runtime.settle(crashed.kv.close());
+  await runtime.settle(register(restarted, options));
+  await runtime.runFor(10_000);
+  await runtime.settle(restarted.kv.shutdown());
+  await runtime.runFor(1000);
+  expect(other.ring.ring.instance('twin')).toBeUndefined();
+});

@@ -34,6 +34,12 @@ import { WarmUp } from './warm-up.ts';
 import { joinObstacle, withholding } from './withholding.ts';
 
 /**
+ * From this heartbeat period on, a restarted process often stops before it knows that its predecessor has crashed. A classic
+ * instance then unregisters, because an entry that it handed back would keep new instances unready until somebody forgets it. R-51
+ */
+const LONG_PERIOD_MS = 5000;
+
+/**
  * Joins with a classic lifecycler and dskit's defaults, and resolves when the instance is ACTIVE.
  * @deprecated Pass `name` and `instance` instead of `identity` and `runtime`, then await `ready()`.
  */
@@ -104,7 +110,7 @@ export async function joinRing(
     });
     const member = {
       onEntry: (entry: OwnEntry) => created.resolve(entry),
-      handsBack: true,
+      handsBack: kind === 'basic' || config.heartbeatPeriodMs < LONG_PERIOD_MS,
       ...partOf('lifecycler'),
       identity,
       tokenGenerator: options.tokenGenerator ?? derivedTokenGenerator(identity.id),
