@@ -1,6 +1,7 @@
 # shellcheck shell=bash
 # What each level runs. A job is a test file, a benchmark, or a function of this file.
 
+# Pass it no `:!` pattern: Git 2.39 can then leave out other files too.
 files() { git ls-files --cached --others --exclude-standard "$@"; }
 
 # listed NAME: the files that .ci/NAME lists, in its order.
@@ -36,7 +37,7 @@ all_jobs() {
     echo unit background package_wiring
     echo site background site
   fi
-  tests_of 'interop/*'.{interop,release,install}.ts ':!*/tarballs.install.ts' |
+  tests_of 'interop/*'.{interop,release,install}.ts | grep -v /tarballs.install.ts |
     awk -F / '{ print $2, ($2 == "stress" ? "alone" : "queue"), $0 }'
   at quick || echo kubernetes alone kubernetes
 }
@@ -67,7 +68,7 @@ socket_tests() {
 package_wiring() {
   local folder
   for folder in packages/* apps/*; do
-    step "the test script of $folder" npm --prefix "$folder" test -- "$PWD/$(files "$folder/test/*.test.ts" ':!*.slow.*' ':!*/net/*' | sed -n 1p)"
+    step "the test script of $folder" npm --prefix "$folder" test -- "$PWD/$(files "$folder/test/*.test.ts" | grep -vE '\.slow\.|/net/' | sed -n 1p)"
   done
 }
 

@@ -1,0 +1,18 @@
+import { execFileSync } from 'node:child_process';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+
+const cwd = join(import.meta.dirname, '../..');
+const linesOf = (script) =>
+  execFileSync('bash', ['-c', script], { cwd, encoding: 'utf8' }).trim().split('\n');
+
+test('the full level has a job for each test file with real processes', () => {
+  const jobs = linesOf('at() { [ "$1" = full ]; }; source .ci/jobs.sh; all_jobs | cut -d " " -f 3');
+  const files = linesOf('git ls-files').filter((file) =>
+    /\.(interop|release|install)\.ts$/.test(file),
+  );
+  // The job `tarballs` runs that one.
+  expect(files.filter((file) => !jobs.includes(file))).toEqual([
+    'interop/packaging/tarballs.install.ts',
+  ]);
+});
