@@ -4,7 +4,7 @@ import { type Address, formatAddress, parseAddress } from '@ml/transport';
 import type { Member } from '../events.ts';
 import { isLoopbackHost } from './address.ts';
 import type { Joiner, JoinerOptions } from './joiner.ts';
-import { SoleSeed } from './sole-seed.ts';
+import { REJOINED, SoleSeed } from './sole-seed.ts';
 
 /** The `rejoinMissingIntervalMs` of `joinMemberlist`, `joinKv` and `joinCluster`. */
 export const REJOIN_INTERVAL_MS = 10_000;
@@ -154,7 +154,7 @@ export class Rejoiner implements Disposable {
     this.#answered = reached;
     // A load balancer, or another address of this member, answers each time and never becomes a member.
     if (reached <= before) return;
-    runtime.log.info({ event: 'rejoined', ...fields }, 'joined addresses that were no members');
+    runtime.log.info({ event: 'rejoined', ...fields }, REJOINED);
     onRejoined?.(missing, reached);
   }
 }

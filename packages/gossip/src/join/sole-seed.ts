@@ -6,6 +6,7 @@ import { hostOf, isLoopbackHost } from './address.ts';
 import { isCut } from './busy-seeds.ts';
 import type { JoinerOptions } from './joiner.ts';
 
+export const REJOINED = 'joined addresses that were no members';
 export const REDIAL_MS = 1000;
 /** For a seed on another machine that stays away. It is below the 15 s that such a seed waits for others. */
 const BACKOFF = { afterMs: 60_000, redialMs: 10_000 };
@@ -56,6 +57,7 @@ export class SoleSeed {
     this.#lost.add(address);
     const lostAt = runtime.clock.now();
     this.#lostAt.set(address, lostAt);
+    const isListed = (): boolean => members().some((member) => addressOf(member) === address);
     let waitMs = this.#random.int(REDIAL_MS);
     for (let wasted = 0; wasted < MAX_WASTED; ) {
       await sleep(runtime, waitMs, { signal });
@@ -65,9 +67,15 @@ export class SoleSeed {
       if (seed === undefined || (isLate && seed !== address)) break;
       waitMs =
         isLate && !isLoopbackHost(hostOf(seeds.get(seed) ?? seed)) ? BACKOFF.redialMs : REDIAL_MS;
+      const wasMember = isListed();
       const outcome = this.#rank(lostAt) < DIALLERS ? await this.#join(seed) : 'skipped';
       // A process that has left still answers during its handover.
-      const isMember = members().some((member) => addressOf(member) === address);
+      const isMember = isListed();
+      if (outcome === 'answered' && isMember && !wasMember)
+        runtime.log.info(
+          { event: 'rejoined', dialled: 1, reached: 1, addresses: [seed] },
+          REJOINED,
+        );
       if (isMember && (outcome === 'answered' || (outcome === 'skipped' && isLate))) break;
       // A proxy cuts each attempt while the seed behind it is away.
       wasted += Number(outcome === 'cut' ? isLate : outcome === 'answered' || outcome === 'failed');

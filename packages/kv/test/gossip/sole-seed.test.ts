@@ -1,6 +1,6 @@
 import { VirtualRuntime } from '@ml/runtime/virtual';
 import { SimNetwork } from '@ml/transport/sim';
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { createMemberlistKv } from '../../src/index.ts';
 
 const PORT = 9000;
@@ -116,4 +116,14 @@ test('a proxy that hangs up while the seed is away does not end the dialling', a
   await runtime.runFor(20_000);
   await proxy.close();
   expect(await read(await start(0))).toBe(true);
+});
+
+test('a member logs that it has found its seed again, as after a periodic rejoin', async () => {
+  const { runtime, all, seed, start } = await fleet(2);
+  await runtime.settle(seed.shutdown());
+  await runtime.runFor(120_000);
+  using info = vi.spyOn(all[1].runtime.log, 'info');
+  await start(0);
+  await runtime.runFor(5000);
+  expect(info.mock.calls.filter(([fields]) => fields.event === 'rejoined')).toHaveLength(1);
 });
