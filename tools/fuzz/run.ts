@@ -64,7 +64,7 @@ async function search(
 /** What a target throws for an input; undefined if it takes it. */
 export async function errorOf({ run }: FuzzTarget, input: Uint8Array): Promise<unknown> {
   let tookMs = 0;
-  // The first input may have to wait for the target to start: slow is what is slow twice.
+  // The first run can include the target's start-up, so an input counts as slow only if a second run is slow too.
   for (let attempt = 0; attempt < 2; attempt++) {
     const startMs = cpuMs();
     try {
