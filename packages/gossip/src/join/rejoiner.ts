@@ -4,7 +4,7 @@ import { type Address, formatAddress, parseAddress } from '@ml/transport';
 import type { Member } from '../events.ts';
 import { isLoopbackHost } from './address.ts';
 import type { Joiner, JoinerOptions } from './joiner.ts';
-import { REJOINED, SoleSeed } from './sole-seed.ts';
+import { SoleSeed } from './sole-seed.ts';
 
 /** The `rejoinMissingIntervalMs` of `joinMemberlist`, `joinKv` and `joinCluster`. */
 export const REJOIN_INTERVAL_MS = 10_000;
@@ -52,10 +52,11 @@ export class Rejoiner implements Disposable {
     this.#options = options;
     this.#joiner = joiner;
     this.#member = member;
-    this.#soleSeed = new SoleSeed(options, async () => {
+    const seeds = async (): Promise<Map<string, string>> => {
       this.#seeds ??= (await joiner.lookUp({ signal: options.signal })).addresses;
       return new Map(this.#seeds.map((seed) => [this.#asAdvertised(seed), seed]));
-    });
+    };
+    this.#soleSeed = new SoleSeed(options, seeds, (seed) => this.#report([seed], 1));
   }
 
   get hasLostSeed(): boolean {
@@ -128,7 +129,7 @@ export class Rejoiner implements Disposable {
 
   /** Joins the addresses that are not members now. K-38 */
   async #joinMissing(): Promise<void> {
-    const { runtime, signal, members, onRejoined } = this.#options;
+    const { runtime, signal, members } = this.#options;
     const { addresses, failures } = await this.#joiner.lookUp({ signal });
     throwIfAborted(signal, 'rejoining the cluster');
     this.#seeds = addresses;
@@ -146,15 +147,19 @@ export class Rejoiner implements Disposable {
     this.#answered = 0;
     if (missing.length === 0) return;
     const reached = await this.#joiner.join(missing, { signal });
-    const fields = { dialled: missing.length, reached, addresses: missing.slice(0, MAX_LISTED) };
+    this.#answered = reached;
+    // A load balancer, or another address of this member, answers each time and never becomes a member.
+    if (reached === 0 || reached > before) this.#report(missing, reached);
+  }
+
+  #report(dialled: readonly string[], reached: number): void {
+    const { runtime, onRejoined } = this.#options;
+    const fields = { dialled: dialled.length, reached, addresses: dialled.slice(0, MAX_LISTED) };
     if (reached === 0) {
       runtime.log.debug(fields, 'addresses that are no members did not answer');
       return;
     }
-    this.#answered = reached;
-    // A load balancer, or another address of this member, answers each time and never becomes a member.
-    if (reached <= before) return;
-    runtime.log.info({ event: 'rejoined', ...fields }, REJOINED);
-    onRejoined?.(missing, reached);
+    runtime.log.info({ event: 'rejoined', ...fields }, 'joined addresses that were no members');
+    onRejoined?.(dialled, reached);
   }
 }

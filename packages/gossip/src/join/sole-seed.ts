@@ -6,7 +6,6 @@ import { hostOf, isLoopbackHost } from './address.ts';
 import { isCut } from './busy-seeds.ts';
 import type { JoinerOptions } from './joiner.ts';
 
-export const REJOINED = 'joined addresses that were no members';
 export const REDIAL_MS = 1000;
 /** For a seed on another machine that stays away. It is below the 15 s that such a seed waits for others. */
 const BACKOFF = { afterMs: 60_000, redialMs: 10_000 };
@@ -34,13 +33,19 @@ type SeedsByMember = ReadonlyMap<string, string>;
 export class SoleSeed {
   readonly #options: SoleSeedOptions;
   readonly #seeds: () => Promise<SeedsByMember>;
+  readonly #onFound: (seed: string) => void;
   readonly #random: Random;
   readonly #lost = new Set<string>();
   readonly #lostAt = new BoundedMap<string, number>(MAX_LOSSES);
 
-  constructor(options: SoleSeedOptions, seeds: () => Promise<SeedsByMember>) {
+  constructor(
+    options: SoleSeedOptions,
+    seeds: () => Promise<SeedsByMember>,
+    onFound: (seed: string) => void,
+  ) {
     this.#options = options;
     this.#seeds = seeds;
+    this.#onFound = onFound;
     this.#random = options.runtime.random.fork('sole seed');
   }
 
@@ -71,11 +76,7 @@ export class SoleSeed {
       const outcome = this.#rank(lostAt) < DIALLERS ? await this.#join(seed) : 'skipped';
       // A process that has left still answers during its handover.
       const isMember = isListed();
-      if (outcome === 'answered' && isMember && !wasMember)
-        runtime.log.info(
-          { event: 'rejoined', dialled: 1, reached: 1, addresses: [seed] },
-          REJOINED,
-        );
+      if (outcome === 'answered' && isMember && !wasMember) this.#onFound(seed);
       if (isMember && (outcome === 'answered' || (outcome === 'skipped' && isLate))) break;
       // A proxy cuts each attempt while the seed behind it is away.
       wasted += Number(outcome === 'cut' ? isLate : outcome === 'answered' || outcome === 'failed');

@@ -118,7 +118,7 @@ test('a proxy that hangs up while the seed is away does not end the dialling', a
   expect(await read(await start(0))).toBe(true);
 });
 
-test('a member logs that it has found its seed again, as after a periodic rejoin', async () => {
+test('a member reports that it has found its seed again, as after a periodic rejoin', async () => {
   const { runtime, all, seed, start } = await fleet(2);
   await runtime.settle(seed.shutdown());
   await runtime.runFor(120_000);
@@ -126,4 +126,5 @@ test('a member logs that it has found its seed again, as after a periodic rejoin
   await start(0);
   await runtime.runFor(5000);
   expect(info.mock.calls.filter(([fields]) => fields.event === 'rejoined')).toHaveLength(1);
+  expect(all[1].journal.entries().filter(({ kind }) => kind === 'rejoined')).toHaveLength(1);
 });
