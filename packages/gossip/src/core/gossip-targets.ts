@@ -17,8 +17,9 @@ export class GossipTargets {
   readonly #context: CoreContext;
   readonly #membership: Membership;
   readonly #router: ZoneRouter;
-  /** {@link Membership.updates} at the last round. */
+  /** {@link Membership.updates} and {@link Membership.joins} at the last round. */
   #updates = 0;
+  #joins = 0;
 
   constructor(context: CoreContext, membership: Membership) {
     this.#context = context;
@@ -32,19 +33,22 @@ export class GossipTargets {
    * only, about one in twenty would have to wait for the next round. A bridge serves another zone before that. G-59 G-60
    *
    * Where members probe only their neighbour, membership updates take the same path, and skip suspects. A member that
-   * missed a death would not find it by its own probes, and would wait for a push/pull.
+   * missed a death would not find it by its own probes, and would wait for a push/pull. Joins take it with any probing,
+   * since a member that missed one would leave the newcomer out of the cycle.
    */
   choose(now: number, neighbours: number): readonly MemberEntry[] {
     const { config, members } = this.#context;
-    const { ownEntry, updates } = this.#membership;
+    const { ownEntry, updates, joins } = this.#membership;
     const { allows, isNear, preferred } = this.#router.route();
     const first = preferred !== undefined && this.#listens(now, preferred) ? [preferred] : [];
     const add = (entry: MemberEntry, limit: number): void => {
       if (entry !== ownEntry && first.length < limit && !first.includes(entry)) first.push(entry);
     };
     const hasUpdates = config.neighbourProbeIntervalMs > 0 && updates > this.#updates;
+    const hasJoins = config.newsAtOnce && joins > this.#joins;
     this.#updates = updates;
-    if ((neighbours > 0 || hasUpdates) && ownEntry !== undefined) {
+    this.#joins = joins;
+    if ((neighbours > 0 || hasUpdates || hasJoins) && ownEntry !== undefined) {
       const passesOn: Filter = (entry) => isNear?.(entry) !== false && entry.state === 'alive';
       const next = members.after(ownEntry, hasUpdates ? passesOn : isNear);
       const firstAfterNext = (counts: Filter): MemberEntry =>

@@ -39,6 +39,7 @@ export class Membership {
   readonly #networks: readonly IpNetwork[];
   #isLeaving: boolean = false;
   #updates = 0;
+  #joins = 0;
   /** The incarnation of the last accusation, if it was left standing. Each pull repeats it. */
   #unrefuted: number | undefined;
 
@@ -60,6 +61,11 @@ export class Membership {
   /** How many messages about members were queued for gossip so far. */
   get updates(): number {
     return this.#updates;
+  }
+
+  /** How many of those were joins. */
+  get joins(): number {
+    return this.#joins;
   }
 
   /**
@@ -257,6 +263,7 @@ export class Membership {
     const suspectMs = now - (this.#suspicions.end(entry)?.startedAt ?? now);
     if (hasDatagrams && suspectMs > config.probeTimeoutMs) lateAcks.reprieve(now, message.node);
     this.#spread(message, done);
+    if (isGone(before.state)) this.#joins += 1;
     metrics.aliveMessages.inc();
     entry.identity = this.#context.identityOf(message);
     entry.incarnation = message.incarnation;
