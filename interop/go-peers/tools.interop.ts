@@ -8,7 +8,7 @@ import { eventually } from '../harness/eventually.ts';
 import { GoPeers } from '../harness/go-peer.ts';
 import { Namespace } from '../harness/netns.ts';
 import { ringDigest } from '../harness/ring-digest.ts';
-import { seeActive } from '../harness/see-active.ts';
+import { seesOnlyActive } from '../harness/sees-only-active.ts';
 
 let cleanup = new Cleanup();
 
@@ -32,7 +32,7 @@ describe('the Go peer', () => {
         flags: { 'ring.lifecycler': 'basic', 'ring.num-tokens': 7 },
       }),
     );
-    for (const peer of [first, second.first]) await seeActive(peer, ['late', 'seed']);
+    for (const peer of [first, second.first]) await seesOnlyActive(peer, ['late', 'seed']);
     await eventually(
       async () => {
         const digest = await first.ringDigest();
@@ -66,7 +66,7 @@ describe('the Go peer', () => {
       }),
     );
     const ids = peers.map((p) => p.instanceId);
-    for (const peer of peers) await seeActive(peer, ids);
+    for (const peer of peers) await seesOnlyActive(peer, ids);
     const zoneOf = new Map((await peers[0]?.ring())?.map((i) => [i.id, i.zone]));
     const keys = [0, 1, 0x7fffffff, 0xffffffff];
     const [first, ...others] = await Promise.all(peers.map((p) => p.lookup({ keys, op: 'Write' })));
@@ -97,10 +97,10 @@ describe('the Go peer', () => {
     const goes = cleanup.use(
       await GoPeers.start({ name: 'goes', join: [stays.first.gossipAddress] }),
     );
-    await seeActive(stays.first, ['goes', 'stays']);
+    await seesOnlyActive(stays.first, ['goes', 'stays']);
     await goes.first.leave();
     expect(await goes.process.ended).toEqual({ code: 0, signal: undefined });
-    await seeActive(stays.first, ['stays']);
+    await seesOnlyActive(stays.first, ['stays']);
     const states = async () => (await stays.first.members()).map((m) => [m.name, m.state]);
     await expect.poll(states, { timeout: 60_000 }).toEqual([
       ['goes', 'left'],
@@ -114,7 +114,7 @@ describe('the Go peer', () => {
     const frozen = cleanup.use(
       await GoPeers.start({ name: 'frozen', join: [watcher.gossipAddress] }),
     );
-    await seeActive(watcher, ['frozen', 'w-0', 'w-1']);
+    await seesOnlyActive(watcher, ['frozen', 'w-0', 'w-1']);
     const frozenAtMs = Date.now();
     frozen.process.pause();
     const suspected = await eventually(
@@ -143,8 +143,8 @@ describe('the Go peer', () => {
     const friend = cleanup.use(
       await GoPeers.start({ name: 'friend', join, flags: certificates.flags('member') }),
     );
-    await seeActive(seed.first, ['friend', 'seed']);
-    await seeActive(friend.first, ['friend', 'seed']);
+    await seesOnlyActive(seed.first, ['friend', 'seed']);
+    await seesOnlyActive(friend.first, ['friend', 'seed']);
     const stranger = { ...certificates.flags('member'), 'memberlist.tls-ca-path': undefined };
     const flags = { ...stranger, 'memberlist.abort-if-fast-join-fails': true };
     await expect(GoPeers.start({ name: 'blind', join, flags })).rejects.toThrow(/fast-join/);

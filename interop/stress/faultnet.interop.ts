@@ -12,7 +12,7 @@ import {
   type TcpProbe,
   type UdpProbe,
 } from '../harness/net-probe.ts';
-import { seeActive } from '../harness/see-active.ts';
+import { seesOnlyActive } from '../harness/sees-only-active.ts';
 
 let cleanup = new Cleanup();
 
@@ -130,7 +130,7 @@ describe('the fault-injecting network', () => {
       );
       peers.push(group.first);
     }
-    for (const peer of peers) await seeActive(peer, ['p0', 'p1', 'p2']);
+    for (const peer of peers) await seesOnlyActive(peer, ['p0', 'p1', 'p2']);
     await sites.net.partition([sites.site(2).address]);
     await eventually(async () => expect(await peers[0]?.aliveNames()).toEqual(['p0', 'p1']), {
       what: 'the separated peer is suspected',
