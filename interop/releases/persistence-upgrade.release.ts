@@ -8,7 +8,7 @@ import {
   storedKeys,
 } from '../databases/persistence/operated.ts';
 import { Postgres } from '../harness/postgres.ts';
-import { programOnRelease, releasesSince } from '../harness/releases.ts';
+import { deployedSince, programOnRelease, releasesSince } from '../harness/releases.ts';
 import { scratchFolder } from '../harness/scratch.ts';
 
 const SECRET = 'the secret of the stored test files 0123456789';
@@ -38,7 +38,9 @@ describe.each(releasesSince('e94de747'))('release %s', (release) => {
       }
     },
   );
+});
 
+describe.each(deployedSince('e94de747'))('release %s', (release) => {
   test("with a file for each replica, a rolling upgrade and rollback loses nothing, and staging's file is refused", async () => {
     const folder = scratchFolder();
     const using = (name, more = {}) => ({
