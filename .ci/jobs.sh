@@ -44,7 +44,7 @@ all_jobs() {
 
 run_job() {
   local test=(vitest run '--project='{interop,browser,releases,install} "$1")
-  if grep -qFx -- "$1" <(listed priority); then test=(nice -n -7 "${test[@]}"); fi
+  if grep -qFx -- "$1" <<<"${priority_tests:?}"; then test=(nice -n -7 "${test[@]}"); fi
   case $1 in
     # These download packages.
     interop/frameworks/* | interop/packaging/*) step "$1" "${test[@]}" ;;
@@ -66,9 +66,10 @@ socket_tests() {
 
 # One file shows that a package's own test script works. `npm test` has run them all.
 package_wiring() {
-  local folder
+  local folder test
   for folder in packages/* apps/*; do
-    step "the test script of $folder" npm --prefix "$folder" test -- "$PWD/$(files "$folder/test/*.test.ts" | grep -vE '\.slow\.|/net/' | sed -n 1p)"
+    test=$(files "$folder/test/*.test.ts" | grep -vE '\.slow\.|/net/' | sed -n 1p) || return
+    step "the test script of $folder" npm --prefix "$folder" test -- "$PWD/$test"
   done
 }
 

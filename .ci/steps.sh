@@ -55,11 +55,12 @@ step() {
     # Viewers show only the end of a long log.
     if ((failed)); then printf '\n=== FAILED: %s\n%s\n' "$name" "$(tail -n 60 "$log")" >>"$logs/failures"; fi
   } 9>"$logs/lock"
+  failed_steps=$((${failed_steps:-0} + (failed > 0)))
   ((failed == 0))
 }
 
-# to_its_end COMMAND...: counts a failure if the command is not found, is killed or ends its shell, as no step reports that.
-to_its_end() { ("$@"; (($? < 126))) || step "$* broke off" false; }
+# to_its_end COMMAND...: counts a failure if the command fails, unless one of its steps has reported one.
+to_its_end() { (failed_steps=0; "$@" || ((failed_steps))) || step "$* broke off" false; }
 
 # for_each COUNT COMMAND...: runs the command for each line of standard input, which is its last argument. COUNT run at a time.
 for_each() (
