@@ -101,16 +101,22 @@ test('a member that is stopped is declared dead, and is alive again within secon
   for (const node of cluster.nodes) expect(seen(node)).toHaveLength(5);
 });
 
-test('after a short partition the cluster becomes one again: both sides refute the accusations', async () => {
-  // The pulls of that check could merge the sides too.
-  await using cluster = new Cluster({ config: { reachabilityCheck: false } });
-  const nodes = await cluster.grow(6);
-  const hosts = nodes.map((node) => node.host);
-  const partition = cluster.network.partition(hosts.slice(0, 3), hosts.slice(3));
-  await cluster.until(() => nodes.every((node) => seen(node).length === 3));
-  partition[Symbol.dispose]();
-  await cluster.until(() => nodes.every((node) => seen(node).length === 6), 30_000);
-});
+test.each([1, 2, 3, 4, 5, 6, 7, 8, 9, 10])(
+  'a partition that ends while the accusations are still gossiped heals, as both sides refute them (seed %i)',
+  async (seed) => {
+    // The pulls of the reachability check could merge the sides too. With the default factor, the accusations are soon used up.
+    await using cluster = new Cluster({
+      seed,
+      config: { reachabilityCheck: false, retransmitFactor: 200 },
+    });
+    const nodes = await cluster.grow(6);
+    const hosts = nodes.map((node) => node.host);
+    const partition = cluster.network.partition(hosts.slice(0, 3), hosts.slice(3));
+    await cluster.until(() => nodes.every((node) => seen(node).length === 3));
+    partition[Symbol.dispose]();
+    await cluster.until(() => nodes.every((node) => seen(node).length === 6), 30_000);
+  },
+);
 
 test('after a partition so long that both sides forgot each other, one join makes the cluster one again', async () => {
   await using cluster = new Cluster();
