@@ -7,7 +7,7 @@ import { Forwarder } from '../harness/forwarder.ts';
 import { type GoMember, type GoPeer, GoPeers } from '../harness/go-peer.ts';
 import type { MetricsPage } from '../harness/metrics-text.ts';
 import { freePort } from '../harness/ports.ts';
-import { seeActive, seeEachOther } from '../harness/see-members.ts';
+import { seeActive, seeEachOther, seesAlso } from '../harness/see-members.ts';
 import { SHARED_RING, TsNode, type TsNodeOptions } from '../harness/ts-node.ts';
 
 beforeAll(async () => {
@@ -58,6 +58,7 @@ describe('bind addresses', () => {
       join: [seed.first.gossipAddress],
       flags: { 'memberlist.bind-port': 0, 'memberlist.bind-addr': ['127.0.0.1', '127.0.0.3'] },
     });
+    await seesAlso(seed.first, 'ours');
     const { port } = await memberOf(seed.first, 'ours');
     expect(port).toBeGreaterThan(0);
     const late = cleanup.use(await GoPeers.start({ name: 'late', join: [`127.0.0.3:${port}`] }));

@@ -48,10 +48,18 @@ test.concurrent.each([
       withinMs: 40_000,
       detail: () => observer.process.tail(),
     });
-    for (const peers of fresh) expect(await idsAt(peers)).toEqual(FRESH);
+    for (const peers of fresh) expect(await idsAt(peers)).not.toContain('old');
+    for (const peers of fresh) {
+      await eventually(async () => expect(await idsAt(peers)).toEqual(FRESH), {
+        what: `${peers.first.name} sees the new instances`,
+      });
+    }
 
     // Only a full state can carry an entry that sends no heartbeats.
     await fresh[0].first.changeRing({ set: [{ id: 'silent', state: 'ACTIVE', tokens: [1] }] });
+    await eventually(async () => expect(await seen()).toContain('silent'), {
+      what: 'the observer has the silent entry',
+    });
     await sleep(3000);
     const late = await start('late', [observer.gossipAddress], {
       'memberlist.pullpush-interval': '0s',
