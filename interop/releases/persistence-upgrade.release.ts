@@ -13,14 +13,38 @@ import { scratchFolder } from '../harness/scratch.ts';
 
 const SECRET = 'the secret of the stored test files 0123456789';
 
-describe.each(releasesSince('e94de747'))('release %s', (release) => {
+function storedIn(kind: string, postgres: Postgres) {
+  const server = { host: postgres.pool().options.host, user: 'postgres', database: 'postgres' };
+  const store = kind === 'SQLite' ? join(scratchFolder(), 'cluster.db') : server;
+  return { secret: SECRET, persist: { store } };
+}
+
+test.each(releasesSince('e94de747'))(
+  'release %s and this build open what the other stored',
+  async (release) => {
+    await using postgres = await Postgres.create();
+    const released = { program: await programOnRelease(release, OPERATED) };
+    for (const kind of ['SQLite', 'PostgreSQL']) {
+      const options = storedIn(kind, postgres);
+      const keys: string[] = [];
+      for (const [step, launch] of [released, {}, released].entries()) {
+        const replica = await readyReplica(options, [], launch);
+        expect(await replica.call('keys', 'sessions'), kind).toEqual(keys);
+        keys.push(`${step} kept`);
+        for (const key of [`${step} kept`, `${step} ended`]) await replica.call('set', key);
+        await replica.call('delete', `${step} ended`);
+        await replica.stop();
+      }
+    }
+  },
+);
+
+describe.each(deployedSince('e94de747'))('release %s', (release) => {
   test.each(['SQLite', 'PostgreSQL'])(
     'with %s, a rolling upgrade and rollback loses nothing, and each opens what the other stored',
     async (kind) => {
       await using postgres = await Postgres.create();
-      const server = { host: postgres.pool().options.host, user: 'postgres', database: 'postgres' };
-      const store = kind === 'SQLite' ? join(scratchFolder(), 'cluster.db') : server;
-      const options = { secret: SECRET, persist: { store } };
+      const options = storedIn(kind, postgres);
       const released = { program: await programOnRelease(release, OPERATED) };
       let replica = await readyReplica(options, [], released);
       const keys: string[] = [];
@@ -38,9 +62,7 @@ describe.each(releasesSince('e94de747'))('release %s', (release) => {
       }
     },
   );
-});
 
-describe.each(deployedSince('e94de747'))('release %s', (release) => {
   test("with a file for each replica, a rolling upgrade and rollback loses nothing, and staging's file is refused", async () => {
     const folder = scratchFolder();
     const using = (name, more = {}) => ({
