@@ -38,7 +38,7 @@ all_jobs() {
     echo site background site
   fi
   tests_of 'interop/*'.{interop,release,install}.ts | grep -v /tarballs.install.ts |
-    awk -F / '{ print $2, ($2 == "stress" ? "alone" : "queue"), $0 }'
+    awk -F / '{ print $2, ($2 == "stress" || $3 == "sidecar.interop.ts" ? "alone" : "queue"), $0 }'
   at quick || echo kubernetes alone kubernetes
 }
 

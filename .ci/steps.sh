@@ -43,7 +43,7 @@ step() {
   status=$?
   read -r passed failed skipped < <(awk '/^[0-9]+ passed, [0-9]+ failed(, [0-9]+ skipped)?$/ { p += $1; f += $3; s += $5 }
     END { print p + 0, f + 0, s + 0 }' "$log")
-  if ((status != 0 && failed == 0)); then failed=1; fi
+  if ((failed == 0 && (status != 0 || (passed == 0 && skipped > 0)))); then failed=1; fi
   if ((passed + failed == 0)); then passed=1; fi
   # The shell also reports a killed command in that file.
   read -r wall user system < <(grep -xE '[0-9 ]+' "$log.time")

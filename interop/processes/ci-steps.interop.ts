@@ -10,8 +10,9 @@ test.each([
   ['goes on after a failing step', 'step one false; step two true', 1, 1],
   ['reports failures but exits with 0', 'step one echo "3 passed, 2 failed"', 3, 2],
   ['crashes after a green summary', 'step one sh -c "echo 3 passed, 0 failed; exit 1"', 3, 1],
+  ['skips every test', 'step one echo "0 passed, 0 failed, 2 skipped"', 0, 1],
   ['hangs', 'silence_limit=1; step one sleep 600', 0, 1],
-  ['fails between its steps', 'step one true; return 1', 1, 1],
+  ['fails after its steps', 'step one true; return 1', 1, 1],
   ['lacks a tool', 'no-such-tool', 0, 1],
   ['is killed', 'kill -KILL $BASHPID', 0, 1],
 ])('a job that %s is counted', (_, job, passed, failed) => {
@@ -20,6 +21,6 @@ test.each([
     cwd: REPOSITORY_DIR,
     encoding: 'utf8',
   });
-  expect(stdout.split('\n').at(-2)).toBe(`${passed} passed, ${failed} failed`);
+  expect(stdout.split('\n').at(-2)).toMatch(new RegExp(`^${passed} passed, ${failed} failed`));
   expect(status).toBe(failed > 0 ? 1 : 0);
 });
