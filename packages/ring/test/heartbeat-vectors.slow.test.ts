@@ -236,6 +236,23 @@ describe('vectors carry heartbeats', () => {
       expect(await twin.ring.waitingFor()).toMatch(/another process/);
     },
   );
+
+  test.each([300, 1000, 2000])(
+    'to a second process that registers at any moment of a period of %i ms',
+    async (heartbeatPeriodMs) => {
+      const config = { heartbeatPeriodMs };
+      for (let seed = 1; seed <= 8; seed++) {
+        const { add, grow, runtime } = vectorCluster(seed);
+        await grow(12, { ring: { config } });
+        await runtime.runFor((seed - 1) * 250);
+        const twin = await add({ ring: { config, instance: { id: 'i1' } } });
+        for (let step = 0; step < 50; step++) {
+          expect(await twin.ring.waitingFor(), `seed ${seed}`).toBeDefined();
+          await runtime.runFor(100);
+        }
+      }
+    },
+  );
 });
 
 describe.each(['vector', 'vector with a wrong checksum', 'direct pair'])('a %s', (kind) => {

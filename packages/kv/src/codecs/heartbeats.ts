@@ -29,4 +29,6 @@ export interface HeartbeatWriter {
   /** How long one may take to reach all members. Below a second, they are broadcast. */
   readonly maxDelayMs: number;
   hasEnded(): boolean;
+  /** Whether peers may hold another writer's version of the item. Vectors cannot raise that, so the whole item is sent. */
+  isContested?(): boolean;
 }

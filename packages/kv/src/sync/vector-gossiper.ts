@@ -67,6 +67,10 @@ export class VectorGossiper implements Disposable {
     return this.#writer !== undefined;
   }
 
+  get isContested(): boolean {
+    return this.#writer?.isContested?.() === true;
+  }
+
   setWriter(writer: HeartbeatWriter): void {
     this.#writer = writer;
     this.#pace = bounded(writer);

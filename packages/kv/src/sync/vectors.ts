@@ -123,7 +123,8 @@ export class Vectors implements Disposable {
     if (via === 'push_pull') return gossiper ? isListed : isHeartbeat && !store.isWrittenHere(key);
     this.#warnOfBroadcasts();
     const isInVectors = isListed && gossiper?.hasWriter === true;
-    return (isHeartbeat || this.#announce(change, isInVectors)) && isInVectors;
+    const isRaisable = isHeartbeat && !gossiper?.isContested;
+    return (isRaisable || this.#announce(change, isInVectors)) && isInVectors;
   }
 
   /** Unless vectors would repair its loss, the change goes as a plain pair, which its receivers relay. */

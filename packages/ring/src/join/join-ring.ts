@@ -126,17 +126,20 @@ export async function joinRing(
         isWarmingUp: () => warmUp.waitingFor !== undefined,
       }),
     };
+    let isContested = (): boolean => false;
     // Before the first write, which then needs no broadcast. K-83
     if (options.heartbeats !== 'broadcast') {
       kv.useVectors?.(key, {
         periodMs: config.heartbeatPeriodMs,
         maxDelayMs: vectorDelayMs(name, config, runtime.log),
         hasEnded: () => hasEnded(),
+        isContested: () => isContested(),
       });
     }
     const lifecycler = await register({ ...member, config }, kind, strategy);
     hasEnded = () => lifecycler.entry.state === 'LEAVING';
     const own = await created.promise;
+    isContested = () => own.isContested;
     if (own.phases.hasReached('stopped'))
       throw new JoinRingError(name, { cause: new LifecyclerClosedError(name) });
     const joined = new FollowedRing(ring, kv, { lifecycler, warmUp, metrics, own, callbacks });

@@ -15,6 +15,10 @@ import type { BasicLifecyclerConfig, CommonLifecyclerOptions, ShutdownChoices } 
 
 /** Stamps are whole seconds, so more heartbeats than one a second would only run ahead of the clock. */
 const MIN_HEARTBEAT_PERIOD_MS = 1000;
+
+function effectivePeriodMs(periodMs: number): number {
+  return periodMs === 0 ? 0 : Math.max(periodMs, MIN_HEARTBEAT_PERIOD_MS);
+}
 /** A write that must be stamped this far ahead is reported: some clock is, or was, wrong. */
 const REPORTED_AHEAD_S = 60;
 
@@ -80,7 +84,7 @@ export class OwnEntry {
     const { identity, config, runtime } = options;
     checkInstance(options);
     this.#options = options;
-    this.#rival = new RivalWatch(options, config.heartbeatPeriodMs);
+    this.#rival = new RivalWatch(options, effectivePeriodMs(config.heartbeatPeriodMs));
     this.#entry = InstanceDesc.of({ ...identity, state: 'PENDING' });
     this.generator = options.tokenGenerator ?? randomTokenGenerator(runtime.random);
     this.shutdown = { flush: true, unregister: config.unregisterOnShutdown, clearTokens: false };
@@ -96,6 +100,10 @@ export class OwnEntry {
   /** Whether another process with our id has the instance's keys. R-51 */
   get givesWay(): boolean {
     return this.#rival.givesWay;
+  }
+
+  get isContested(): boolean {
+    return this.#rival.isContested;
   }
 
   get isInRing(): boolean {
@@ -244,7 +252,7 @@ export class OwnEntry {
     const { runtime } = this.#options;
     if (periodMs === 0) return;
     let isBeating = false;
-    const timer = runtime.timers.every(Math.max(periodMs, MIN_HEARTBEAT_PERIOD_MS), () => {
+    const timer = runtime.timers.every(effectivePeriodMs(periodMs), () => {
       if (isBeating) return;
       isBeating = true;
       void this.#attempt('writing the heartbeat failed', () => this.inTurn(beat)).then(() => {

@@ -41,6 +41,8 @@ export class RivalWatch {
   #own: InstanceDesc | undefined;
   /** When this process registered, or took the entry over. */
   #claimedAt = 0;
+  /** When a peer last sent the entry of another process. */
+  #contestedAt = Number.NEGATIVE_INFINITY;
   #givesWay: boolean = false;
 
   constructor(options: CommonLifecyclerOptions, heartbeatPeriodMs: number) {
@@ -53,6 +55,11 @@ export class RivalWatch {
   /** Whether the instance's keys are not this process's. */
   get givesWay(): boolean {
     return this.#givesWay;
+  }
+
+  /** Whether another process has just written the entry. It takes over unless our next heartbeats reach it without delay. */
+  get isContested(): boolean {
+    return this.#runtime.clock.now() - this.#contestedAt < 2 * this.#quietMs;
   }
 
   /** When the rival has gone, several processes may be waiting. The first to write a heartbeat takes over. */
@@ -113,8 +120,9 @@ export class RivalWatch {
    */
   receive(entry: InstanceDesc): boolean {
     const own = this.#own;
-    if (own === undefined || entry.addr === own.addr || entry.heartbeatUnixS < own.heartbeatUnixS)
-      return false;
+    if (own === undefined || entry.addr === own.addr) return false;
+    this.#contestedAt = this.#runtime.clock.now();
+    if (entry.heartbeatUnixS < own.heartbeatUnixS) return false;
     const isTie = entry.heartbeatUnixS === own.heartbeatUnixS;
     if ((isTie && this.#givesWay) || !this.#count(entry, own) || !isTie) return false;
     if (isOlder(own, entry)) return true;
