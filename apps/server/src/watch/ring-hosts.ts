@@ -54,7 +54,11 @@ export class RingHosts {
   ): Promise<void> {
     if (this.#isAsking) return;
     const hosts = new Map<string, string>();
-    for (const { name, address } of members.filter(isProducts))
+    // A restarted pod is listed beside its crashed process, which must not decide its host.
+    const aliveLast = members
+      .filter(isProducts)
+      .sort((a, b) => Number(a.state === 'alive') - Number(b.state === 'alive'));
+    for (const { name, address } of aliveLast)
       hosts.set(name, address.host).set(withoutSuffix(name), address.host);
     const all = new Set(hosts.values());
     const isRemote = ![...all].every(isLoopbackHost);

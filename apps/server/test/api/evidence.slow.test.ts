@@ -258,7 +258,10 @@ test('a pod that keeps registering its former IP has a wrong address', async () 
   await cluster.start(many('pyroscope', 1), RINGS);
   cluster.process('pyroscope-0').addr = '10.1.0.2:4040';
   await cluster.runFor(25_000);
-  expect((await cluster.view()).product.misaddressed).toMatchObject([{ id: 'pyroscope-0' }]);
+  for (let second = 0; second < 25; second++) {
+    expect((await cluster.view()).product.misaddressed).toMatchObject([{ id: 'pyroscope-0' }]);
+    await cluster.runFor(1000);
+  }
 });
 
 test('--skip-ready opens the gate while no pod behind a Service is ready', async () => {
