@@ -25,8 +25,13 @@ export async function grownCluster(options: GrownClusterOptions): Promise<SimClu
   const cluster = SimCluster.create({
     seed,
     mode: 'membership',
-    // Compression changes no timing, and would take much of the CPU time.
-    gossip: { ...gossip, compression: false, ...(synchronous && { stagger: false }) },
+    // Compression changes no timing, and would take much of the CPU time. The papers assume random targets.
+    gossip: {
+      ...gossip,
+      compression: false,
+      newsAtOnce: false,
+      ...(synchronous && { stagger: false }),
+    },
     seeds: 0,
     record: false,
   });

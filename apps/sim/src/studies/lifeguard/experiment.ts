@@ -108,8 +108,6 @@ function lifeguardGossip(detector: Detector): GossipConfig {
     suspicionMaxTimeoutMult: LIFEGUARD_BETA,
     // Compression takes time, and bytes do not matter here.
     compression: false,
-    // The paper's members gossip to random targets only.
-    newsAtOnce: false,
     lifeguard: DETECTOR_PARTS[detector],
   };
 }
