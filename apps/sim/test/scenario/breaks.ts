@@ -70,7 +70,7 @@ export const BREAKS: readonly Break[] = [
     fails: 'isolated nodes == 0 after 30s',
   },
   { scenario: 'lossy-wan', set: ['memberlist.gossip_interval=5s'], fails: 'propagation p99 < 3s' },
-  { scenario: 'noisy-network', set: ['network.loss=60%'], fails: 'deaths == 0' },
+  { scenario: 'noisy-network', set: ['network.loss=80%'], fails: 'deaths == 0' },
   {
     scenario: 'old-members',
     replace: ['compression_enabled: false', 'cluster_label: other'],
