@@ -1,5 +1,6 @@
 import type { ClusterWatch } from '../watch/cluster-watch.ts';
 import { SHARES_HOST } from '../watch/member-probes.ts';
+import { currentLast } from '../watch/member-snapshots.ts';
 import { isRunning, podOf } from './components.ts';
 import type { Readiness } from './readiness.ts';
 import type { ClusterSnapshot } from './snapshot.ts';
@@ -31,7 +32,12 @@ export function onlyInUse(
   answers: ReadonlyMap<string, Readiness>,
 ): ReadonlyMap<string, Readiness> {
   if (!watch.knowledge.product?.lookupMs[component ?? '']) return answers;
-  const byPod = new Map(everyone.filter(isRunning).map((one) => [podOf(one), one]));
+  const byPod = new Map(
+    everyone
+      .filter(isRunning)
+      .sort(currentLast)
+      .map((one) => [podOf(one), one]),
+  );
   return new Map(
     [...answers].map(([id, answer]): [string, Readiness] => {
       const { probe, sinceUnixMs = watch.startUnixMs } = byPod.get(id) ?? members.get(id) ?? {};

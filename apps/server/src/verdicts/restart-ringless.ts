@@ -3,6 +3,7 @@ import { ProblemError } from '../contract/problem.ts';
 import type { SafeToRestart } from '../contract/schema/restart.ts';
 import { STATELESS } from '../products/components.ts';
 import { httpPorts } from '../watch/http-ports.ts';
+import { currentLast } from '../watch/member-snapshots.ts';
 import type { AskReady } from '../watch/ready-probe.ts';
 import { componentsOf, isRunning, neededComponents, podOf } from './components.ts';
 import { onlyInUse } from './in-use.ts';
@@ -46,7 +47,7 @@ export async function checkRingless(
   if (found === undefined) return undefined;
   const [component, members] = found;
   const open = { ring: component, ids: [target] };
-  const running = members.filter(isRunning);
+  const running = members.filter(isRunning).sort(currentLast);
   const pods = running.map((one) => ({ id: podOf(one), addr: formatAddress(one.member.address) }));
   const { watch, ring } = snapshot;
   const { http } = (watch.dataRing ?? ring).rules;

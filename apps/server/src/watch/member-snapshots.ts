@@ -151,13 +151,17 @@ export class MembersByInstance {
   /** After a restart there are several of one name: the live one counts, or the one that was seen last. */
   #offer(id: string, snapshot: MemberSnapshot): void {
     const known = this.#members.get(id);
-    if (known === undefined || isBetter(snapshot, known)) this.#members.set(id, snapshot);
+    if (known === undefined || currentLast(snapshot, known) > 0) this.#members.set(id, snapshot);
   }
 }
 
 const ORDER = ['alive', 'suspect', 'dead', 'left'] as const;
 
-function isBetter(a: MemberSnapshot, b: MemberSnapshot): boolean {
-  const difference = ORDER.indexOf(a.state) - ORDER.indexOf(b.state);
-  return difference === 0 ? (a.sinceUnixMs ?? 0) > (b.sinceUnixMs ?? 0) : difference < 0;
+type Standing = Pick<Member, 'state'> & { readonly sinceUnixMs?: number | undefined };
+
+/** Sorts the current process of a restarted pod after its predecessors, so that it replaces them in a map by pod. */
+export function currentLast(a: Standing, b: Standing): number {
+  return (
+    ORDER.indexOf(b.state) - ORDER.indexOf(a.state) || (a.sinceUnixMs ?? 0) - (b.sinceUnixMs ?? 0)
+  );
 }

@@ -4,7 +4,7 @@ import { withoutSuffix } from '../member/member-name.ts';
 import { isProducts } from '../member/shared-settings.ts';
 import type { HttpEndpoint } from '../products/product.ts';
 import { type PortOf, ringAddress } from './http-ports.ts';
-import type { Member } from './member-snapshots.ts';
+import { currentLast, type Member } from './member-snapshots.ts';
 import { type Answer, type AskReady, isFromProduct, PROBE_MS, readyUrl } from './ready-probe.ts';
 import type { RingRules } from './ring-rules.ts';
 import type { RingWatch } from './ring-watch.ts';
@@ -54,11 +54,7 @@ export class RingHosts {
   ): Promise<void> {
     if (this.#isAsking) return;
     const hosts = new Map<string, string>();
-    // A restarted pod is listed beside its crashed process, which must not decide its host.
-    const aliveLast = members
-      .filter(isProducts)
-      .sort((a, b) => Number(a.state === 'alive') - Number(b.state === 'alive'));
-    for (const { name, address } of aliveLast)
+    for (const { name, address } of members.filter(isProducts).sort(currentLast))
       hosts.set(name, address.host).set(withoutSuffix(name), address.host);
     const all = new Set(hosts.values());
     const isRemote = ![...all].every(isLoopbackHost);

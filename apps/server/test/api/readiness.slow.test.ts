@@ -245,6 +245,19 @@ test('an outage stays in the journal and the history, with its cause and duratio
   expect((await get(cluster, `/cluster?at=${failing.now}`)).product.queries.state).toBe('fail');
 });
 
+test('the gate judges a restarted pod by its new process, while the crashed one is still a member', async () => {
+  await using cluster = await classic();
+  await cluster.start(many('querier', 4), []);
+  await cluster.runFor(10_000);
+  for (const { id } of many('querier', 3)) cluster.crash(id);
+  await cluster.start(many('querier', 3), []);
+  for (let step = 0; step < 6; step++) {
+    await cluster.runFor(6000);
+    const { code, text } = await cluster.cli('ring wait --timeout=0s --safe-to-restart querier-3');
+    expect(code, text).toBe(0);
+  }
+});
+
 describe('the gate waits until a new pod is in use', () => {
   test('for query backends, unless told to skip that', async () => {
     await using chart = await ChartV2.install({ 'query-backend': 3 });
