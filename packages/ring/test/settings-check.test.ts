@@ -21,6 +21,7 @@ test.each([
   [{ heartbeatPeriodMs: 0, heartbeatTimeoutMs: 0 }, '', /^$/],
   [{ heartbeatPeriodMs: 0 }, '', /heartbeat timeout/],
   [{ heartbeatPeriodMs: 10_000, heartbeatTimeoutMs: 10_000 }, '', /heartbeat timeout/],
+  [{ heartbeatPeriodMs: 300, heartbeatTimeoutMs: 1500 }, '', /heartbeat timeout/],
   [{ zoneAwarenessEnabled: true }, '', /has no zone/],
   [{ excludedZones: ['a'] }, 'a', /is excluded/],
 ])('%j in the zone %j logs %s', (given, zone, warning) => {

@@ -1,4 +1,4 @@
-import { HEARTBEAT_RESOLUTION_MS } from '../lifecycle/contradictions.ts';
+import { HEARTBEAT_RESOLUTION_MS } from '../lifecycle/period.ts';
 import type { LifecyclerConfig } from '../lifecycle/types.ts';
 import { CLOCK_TOLERANCE_MS } from '../lookup/freshness.ts';
 import { HEARTBEATS_PER_TIMEOUT } from '../lookup/heartbeat-pace.ts';

@@ -1,8 +1,6 @@
 import type { Logger } from '@ml/runtime';
+import { effectivePeriodMs, HEARTBEAT_RESOLUTION_MS } from './period.ts';
 import type { InstanceIdentity, LifecyclerConfig } from './types.ts';
-
-/** A heartbeat's timestamp has whole seconds, so it can look this much older than it is. */
-export const HEARTBEAT_RESOLUTION_MS = 1000;
 
 /** A lifecycler often shares its settings with the ring. */
 interface Settings extends LifecyclerConfig {
@@ -18,7 +16,7 @@ export function warnOfContradictions(instance: {
   readonly runtime: { readonly log: Pick<Logger, 'warn'> };
 }): void {
   const { name: ring, config, identity, runtime } = instance;
-  const periodMs = Number(config.heartbeatPeriodMs);
+  const periodMs = effectivePeriodMs(Number(config.heartbeatPeriodMs));
   const timeoutMs = Number(config.heartbeatTimeoutMs);
   if (timeoutMs > 0 && (periodMs === 0 || periodMs + HEARTBEAT_RESOLUTION_MS > timeoutMs)) {
     runtime.log.warn(

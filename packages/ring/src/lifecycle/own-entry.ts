@@ -7,18 +7,13 @@ import { checkInstance } from './check-instance.ts';
 import { NotReadyError } from './errors.ts';
 import { runFlush } from './flush.ts';
 import { countLost, fillTokens, unclaimed } from './own-tokens.ts';
+import { effectivePeriodMs } from './period.ts';
 import { Phases } from './phases.ts';
 import { RivalWatch } from './rival.ts';
 import { isTooFarAhead, nextStamp } from './stamp.ts';
 import { randomTokenGenerator, type TokenGenerator } from './token-generator.ts';
 import type { BasicLifecyclerConfig, CommonLifecyclerOptions, ShutdownChoices } from './types.ts';
 
-/** Stamps are whole seconds, so more heartbeats than one a second would only run ahead of the clock. */
-const MIN_HEARTBEAT_PERIOD_MS = 1000;
-
-function effectivePeriodMs(periodMs: number): number {
-  return periodMs === 0 ? 0 : Math.max(periodMs, MIN_HEARTBEAT_PERIOD_MS);
-}
 /** A write that must be stamped this far ahead is reported: some clock is, or was, wrong. */
 const REPORTED_AHEAD_S = 60;
 

@@ -121,7 +121,7 @@ export class RivalWatch {
   receive(entry: InstanceDesc): boolean {
     const own = this.#own;
     if (own === undefined || entry.addr === own.addr) return false;
-    this.#contestedAt = this.#runtime.clock.now();
+    if (entry.state !== 'LEFT') this.#contestedAt = this.#runtime.clock.now();
     if (entry.heartbeatUnixS < own.heartbeatUnixS) return false;
     const isTie = entry.heartbeatUnixS === own.heartbeatUnixS;
     if ((isTie && this.#givesWay) || !this.#count(entry, own) || !isTie) return false;

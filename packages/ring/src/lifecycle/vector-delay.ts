@@ -1,6 +1,6 @@
 import type { Logger } from '@ml/runtime';
 import type { FreshnessOptions } from '../lookup/freshness.ts';
-import { HEARTBEAT_RESOLUTION_MS } from './contradictions.ts';
+import { effectivePeriodMs, HEARTBEAT_RESOLUTION_MS } from './period.ts';
 import type { LifecyclerConfig } from './types.ts';
 
 /** A store broadcasts heartbeats that must arrive sooner. */
@@ -17,7 +17,7 @@ export function vectorDelayMs(
   log: Pick<Logger, 'warn'>,
 ): number {
   const { heartbeatPeriodMs, maxHeartbeatBehindMs = Number.POSITIVE_INFINITY } = config;
-  const undelayedAgeMs = heartbeatPeriodMs + HEARTBEAT_RESOLUTION_MS;
+  const undelayedAgeMs = effectivePeriodMs(heartbeatPeriodMs) + HEARTBEAT_RESOLUTION_MS;
   const byTimeoutMs =
     ((config.heartbeatTimeoutMs || Number.POSITIVE_INFINITY) - undelayedAgeMs) / 2;
   const byClocksMs = maxHeartbeatBehindMs - HEARTBEAT_RESOLUTION_MS;
