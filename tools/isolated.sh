@@ -15,4 +15,6 @@ ip link add eth0 type veth peer name switch0
 ip address add 10.75.0.2/24 dev eth0
 ip link set switch0 up
 ip link set eth0 up
+# Nothing outside can be reached, and each Node process would spend 0.1 s of CPU time on loading these certificates.
+unset NODE_EXTRA_CA_CERTS
 exec "$@"
