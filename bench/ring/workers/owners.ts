@@ -118,9 +118,10 @@ async function measureTasks(): Promise<void> {
       ['all keys', keys],
     ] as const) {
       tasks.setKeys(some);
+      const due = some.filter((key) => joined.owner(key).id === ids[0]).length;
       await longestTurn(
         () => undefined,
-        () => (running === 0) === (some.length === 0),
+        () => running === due,
       );
       await longestTurn(
         () => undefined,
