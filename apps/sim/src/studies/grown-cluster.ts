@@ -25,10 +25,11 @@ export async function grownCluster(options: GrownClusterOptions): Promise<SimClu
   const cluster = SimCluster.create({
     seed,
     mode: 'membership',
-    // Compression changes no timing, and would take much of the CPU time. The papers assume random targets.
     gossip: {
       ...gossip,
+      // Compression changes no timing, and would take much of the CPU time.
       compression: false,
+      // The SWIM and Lifeguard papers assume that gossip goes to random members only.
       newsAtOnce: false,
       ...(synchronous && { stagger: false }),
     },

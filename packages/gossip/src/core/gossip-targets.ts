@@ -33,8 +33,9 @@ export class GossipTargets {
    * only, about one in twenty would have to wait for the next round. A bridge serves another zone before that. G-59 G-60
    *
    * Where members probe only their neighbour, membership updates take the same path, and skip suspects. A member that
-   * missed a death would not find it by its own probes, and would wait for a push/pull. Joins take it with any probing,
-   * since a member that missed one would leave the newcomer out of the cycle.
+   * missed a death would not find it by its own probes, and would wait for a push/pull.
+   *
+   * Joins go to the neighbour too, since a member that missed one would leave the newcomer out of the cycle.
    */
   choose(now: number, neighbours: number): readonly MemberEntry[] {
     const { config, members } = this.#context;

@@ -29,6 +29,9 @@ export interface HeartbeatWriter {
   /** How long one may take to reach all members. Below a second, they are broadcast. */
   readonly maxDelayMs: number;
   hasEnded(): boolean;
-  /** Whether peers may hold another writer's version of the item. Vectors cannot raise that, so the whole item is sent. */
+  /**
+   * Whether another process has recently written the same item. Each heartbeat then carries the whole item, because a vector
+   * only updates the timestamp of a copy with the same content.
+   */
   isContested?(): boolean;
 }
