@@ -12,7 +12,8 @@ export const UNIT = {
   isolate: false,
   setupFiles: [join(import.meta.dirname, 'vitest.setup.ts')],
   // Virtual clusters allocate fast. A larger young generation saves most of the collections.
-  execArgv: ['--max-semi-space-size=64', '--min-semi-space-size=64'],
+  // Each core has a worker, so the collector's own threads would only add work.
+  execArgv: ['--max-semi-space-size=64', '--min-semi-space-size=64', '--single-threaded-gc'],
 };
 
 // The quick unit tests of the package in the working directory.
