@@ -21,6 +21,12 @@ SAMPLE.unshift(
   { change: 'slow-loader', seed: 6 },
   { change: 'slow-loader', seed: 7 },
 );
+/** The change that a planted fault is tried with first. The rest of the sample follows, so this only saves time. */
+const EXPOSED_BY = {
+  'maps: backups are on other machines': 'lost-machine',
+  'maps: the only copy is awaited': 'blocked',
+  'maps: a merge cancels a repeat': 'unanswered',
+};
 
 beforeAll(() => goBinary('linearizable'), BUILD_LIMIT_MS);
 
@@ -36,7 +42,8 @@ test('sharded maps and locks are linearizable through each kind of change', SLOW
 test.for(PLANTED_IN_HISTORIES)('that sample fails without the rule "%s"', SLOW, async (rule) => {
   const simulate = await bundledSimulation(rule);
   let violations: readonly string[] = [];
-  for (const { change, seed } of SAMPLE) {
+  const rank = ({ change }) => (change === EXPOSED_BY[rule] ? 0 : 1);
+  for (const { change, seed } of SAMPLE.toSorted((a, b) => rank(a) - rank(b))) {
     const { calls, failures } = await simulate(change, seed);
     violations = [...(await violationsOf(calls)), ...(change === 'slow-loader' ? failures : [])];
     if (violations.length > 0) break;
