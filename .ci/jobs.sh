@@ -30,6 +30,7 @@ all_jobs() {
   else
     echo static queue static_checks
     echo simulations background simulations
+    echo simulations background fixed_seeds
     echo unit queue socket_tests
     echo packaging queue tarballs
   fi
@@ -105,6 +106,9 @@ simulations() {
   local tests
   mapfile -t tests < <(tests_of '*.simulation.ts')
   step 'simulations' pnpm run test:simulations "${tests[@]}"
+}
+
+fixed_seeds() {
   step 'one trace on Node 20, 22 and 24' same_trace steady
   at full || return 0
   step 'fuzzing: 2 s for each target' pnpm run fuzz all --seconds 2 --seed 1
