@@ -79,6 +79,11 @@ const AS_IN_NODE: Record<string, Files> = {
     'esm.mjs': 'export default "esm";',
     'cjs.cjs': 'module.exports = "cjs";',
   },
+  'source maps and the compile cache, where Node has them': {
+    'app.cjs': `const Module = require('module'); Module.setSourceMapsSupport?.(false);
+      console.log(JSON.stringify(Module.getSourceMapsSupport?.()));
+      console.log(typeof Module.enableCompileCache?.(__dirname).status, Module.flushCompileCache?.());`,
+  },
   'a patched require, and a cleared cache': {
     'app.cjs': `const Module = require('module'); const { require: original } = Module.prototype;
       Module.prototype.require = function (id) { console.log('loads', id); return original.call(this, id); };

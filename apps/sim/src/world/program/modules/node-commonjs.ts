@@ -77,6 +77,7 @@ export class CommonJs {
       globalPaths: [],
       findSourceMap() {},
       syncBuiltinESMExports() {},
+      ...disabledFeatures(),
     });
   }
 
@@ -187,4 +188,17 @@ export class CommonJs {
     }
     return module.exports;
   }
+}
+
+/** Source maps and the compile cache are always off. Libraries test for these functions, so only those of the real Node exist. */
+function disabledFeatures(): object {
+  const real = realModule('module');
+  const functions = {
+    getSourceMapsSupport: () => ({ enabled: false, nodeModules: false, generatedCode: false }),
+    setSourceMapsSupport() {},
+    enableCompileCache: () => ({ status: Object(real['constants']).compileCacheStatus.DISABLED }),
+    getCompileCacheDir() {},
+    flushCompileCache() {},
+  };
+  return Object.fromEntries(Object.entries(functions).filter(([name]) => name in real));
 }
