@@ -14,7 +14,7 @@ import { freePort } from '../harness/ports.ts';
 import { Postgres } from '../harness/postgres.ts';
 import { runCommand } from '../harness/run-command.ts';
 import { scratchFolder } from '../harness/scratch.ts';
-import { NODE_RANGE, nodeBinary, sqliteDriverDir } from '../harness/sqlite.ts';
+import { nodeBinary, OLDEST_NODE, sqliteDriverDir } from '../harness/sqlite.ts';
 
 /** `ML_KILL_ROUNDS=50` for a long run. */
 const ROUNDS = Number(process.env['ML_KILL_ROUNDS'] ?? 5);
@@ -35,7 +35,7 @@ beforeAll(async () => {
   runtimes = [
     { command: await nodeBinary(24) },
     { command: await nodeBinary(22) },
-    { command: process.execPath, cwd: await sqliteDriverDir() },
+    { command: await nodeBinary(OLDEST_NODE), cwd: await sqliteDriverDir() },
   ];
 }, BUILD_LIMIT_MS);
 afterAll(() => postgres[Symbol.asyncDispose]());
@@ -113,7 +113,7 @@ describe('SQLite', () => {
   );
 
   test('without a driver, the error says what to install', async () => {
-    const text = await output({ persist: fileIn() }, { command: await nodeBinary(NODE_RANGE[0]) });
+    const text = await output({ persist: fileIn() }, { command: await nodeBinary(OLDEST_NODE) });
     expect(text).toContain('npm install better-sqlite3@12');
   });
 

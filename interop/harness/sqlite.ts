@@ -1,12 +1,15 @@
 import { existsSync } from 'node:fs';
 import { mkdir, realpath, rm, symlink, writeFile } from 'node:fs/promises';
-import { join } from 'node:path';
+import { delimiter, join } from 'node:path';
 import { MachineLock } from './machine-lock.ts';
 import { BUILD_DIR, CACHE_DIR } from './paths.ts';
 import { runCommand } from './run-command.ts';
 
+/** The oldest Node that we admit. It lacks `node:sqlite`. */
+export const OLDEST_NODE = '20.19.0';
+
 /** The oldest Node that we admit, and the newest. */
-export const NODE_RANGE: readonly string[] = ['20.19.0', '26'];
+export const NODE_RANGE: readonly string[] = [OLDEST_NODE, '26'];
 
 /** A version of Node, or the newest of a major one. From 22 on it has `node:sqlite`. Only the first call needs a network. */
 export async function nodeBinary(version: number | string): Promise<string> {
@@ -22,15 +25,23 @@ export async function nodeBinary(version: number | string): Promise<string> {
   return binary;
 }
 
-/** A folder in which programs find better-sqlite3. Without optimisation it compiles in a fraction of the time. */
+/** A folder in which the oldest Node finds better-sqlite3. Without optimisation it compiles in a fraction of the time. */
 export async function sqliteDriverDir(): Promise<string> {
-  const folder = join(CACHE_DIR, `sqlite-abi-${process.versions.modules}`);
+  const folder = join(CACHE_DIR, `sqlite-node-${OLDEST_NODE}`);
   await mkdir(folder, { recursive: true });
   await using _lock = await MachineLock.take(folder);
   if (existsSync(join(folder, 'node_modules/better-sqlite3/build/Release/better_sqlite3.node')))
     return folder;
   await writeFile(join(folder, 'package.json'), '{ "private": true }');
-  const flags = ['CFLAGS=-O0', 'CXXFLAGS=-O0'];
-  await runCommand(['env', ...flags, 'npm', 'install', 'better-sqlite3@12'], folder);
+  // This package has both the program and the headers to compile against.
+  const name = `node-${process.platform}-${process.arch}`;
+  await runCommand(['npm', 'install', `${name}@${OLDEST_NODE}`], folder);
+  const node = join(folder, 'node_modules', name);
+  await runCommand(['npm', 'install', 'better-sqlite3@12'], folder, {
+    PATH: [join(node, 'bin'), process.env['PATH']].join(delimiter),
+    npm_config_nodedir: node,
+    CFLAGS: '-O0',
+    CXXFLAGS: '-O0',
+  });
   return folder;
 }

@@ -137,7 +137,9 @@ test("with the commands of the example's README, a PM2 reload loses nothing", LI
   await using cleanup = new Cleanup();
   const namespace = cleanup.use(await Namespace.create());
   const home = scratchFolder();
-  const env = { ...ENV, PM2_HOME: home, PM2_DISABLE_VERSION_CHECK: 'true' };
+  // By default, the database would stay in the checkout.
+  const data = process.getBuiltinModule('node:sqlite') && { DATA_FILE: join(home, 'cluster.db') };
+  const env = { ...ENV, ...data, PM2_HOME: home, PM2_DISABLE_VERSION_CHECK: 'true' };
   // npx would download it.
   const pm2 = createRequire(import.meta.url).resolve('pm2/bin/pm2');
   const run = (commands: readonly string[], cwd = EXAMPLE) => {
