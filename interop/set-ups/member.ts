@@ -124,7 +124,8 @@ export class Member {
   }
 
   #read(line: string): void {
-    if (line.includes('Restarting')) return;
+    // `node --watch` prints these.
+    if (/Restarting|Change detected in/.test(line)) return;
     const { isStarting, status, hasValue, level, msg, cause } = line.startsWith('{')
       ? JSON.parse(line)
       : { level: 'warn', msg: line };
