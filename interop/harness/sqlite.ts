@@ -33,7 +33,7 @@ export async function sqliteDriverDir(): Promise<string> {
   if (existsSync(join(folder, 'node_modules/better-sqlite3/build/Release/better_sqlite3.node')))
     return folder;
   await writeFile(join(folder, 'package.json'), '{ "private": true }');
-  // This package has both the program and the headers to compile against.
+  // This npm package contains Node itself and the C++ headers that better-sqlite3 compiles against.
   const name = `node-${process.platform}-${process.arch}`;
   await runCommand(['npm', 'install', `${name}@${OLDEST_NODE}`], folder);
   const node = join(folder, 'node_modules', name);
