@@ -19,7 +19,8 @@ tests_of() {
 #   first:      before anything is prepared, as `npm test` must need only Node and npm
 #   background: needs CPU time but no real clock, so it takes what the other jobs leave
 #   queue:      real processes, which mostly wait; and tools that are silent until they end
-#   alone:      asserts real times, so nothing runs beside it
+#   timed:      asserts real times, so these run one by one after the queue, beside only the background lane
+#   alone:      last, with nothing beside it: the background lane would not yield to containers in other cgroups
 all_jobs() {
   echo unit first unit_tests
   echo unit background slow_tests
@@ -39,7 +40,7 @@ all_jobs() {
     echo site background site
   fi
   tests_of 'interop/*'.{interop,release,install}.ts | grep -v /tarballs.install.ts |
-    awk -F / '{ print $2, ($2 == "stress" || $3 == "sidecar.interop.ts" ? "alone" : "queue"), $0 }'
+    awk -F / '{ print $2, ($2 == "stress" || $3 == "sidecar.interop.ts" ? "timed" : "queue"), $0 }'
   at quick || echo kubernetes alone kubernetes
 }
 

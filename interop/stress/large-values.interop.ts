@@ -1,4 +1,4 @@
-// It runs alone, because a node that lags pulls full states, and some of these tests count them.
+// It must not wait for a CPU: a node that lags pulls full states, and some of these tests count them.
 import { type Cluster, joinCluster } from '@ml/cluster';
 import { ringCodec } from '@ml/ring';
 import { beforeAll, describe, expect, test } from 'vitest';
