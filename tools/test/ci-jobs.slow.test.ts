@@ -16,3 +16,15 @@ test('the full level has a job for each test file with real processes', () => {
     'interop/packaging/tarballs.install.ts',
   ]);
 });
+
+test.for(['quick', 'full', 'nightly'])(
+  'each job of the %s level is in a lane that runs',
+  (level) => {
+    const lanes = linesOf(
+      `level=${level}; at() { [ "$1" = $level ]; }; source .ci/jobs.sh; all_jobs | cut -d " " -f 2`,
+    );
+    expect(linesOf(String.raw`grep -oP 'jobs_in \K\w+' .ci/run`)).toEqual(
+      expect.arrayContaining(lanes),
+    );
+  },
+);
