@@ -4,8 +4,8 @@ import { describe, expect, test } from 'vitest';
 import { gossipPresets } from '../src/index.ts';
 import { Cluster, seen } from './cluster.ts';
 
-/** Adds a member with a kernel. Between `clog()` and `drain()` it accepts nothing, but can dial. */
-async function addBusy(cluster, { isAware = true } = {}) {
+/** Adds a member with a kernel. Between `clog()` and `drain()` it accepts nothing, but can dial. `isMute`: only streams. */
+async function addBusy(cluster, { isAware = true, isMute = false } = {}) {
   let since: number | undefined;
   const [metrics, blamed] = [memoryMetrics(), []];
   const onEvent = ({ type, member }) => {
@@ -14,6 +14,8 @@ async function addBusy(cluster, { isAware = true } = {}) {
   const extend = (transport) => {
     const listen = transport.listen.bind(transport);
     if (isAware) transport.backlogSince = () => since;
+    const send = transport.sendPacket.bind(transport);
+    if (isMute) transport.sendPacket = (...args) => since ?? send(...args);
     transport.listen = ({ onPacket, onStream }) =>
       listen({
         onPacket: (packet) => since ?? onPacket(packet),
@@ -58,6 +60,18 @@ describe('a member that is behind, G-78', () => {
       expect(busy.metrics.sum('ml_gossip_behind_seconds')).toBe(0);
     },
   );
+
+  // With TLS, a packet waits for a writer and a handshake, which can take longer than a suspicion lasts.
+  test.each([1, 2, 3])('refutes in its pulls if its packets are stuck (seed %i)', async (seed) => {
+    await using cluster = new Cluster({ seed, config: gossipPresets.dskit });
+    const idle = [...(await cluster.grow(4))];
+    const busy = await addBusy(cluster, { isMute: true });
+    busy.clog();
+    for (let second = 0; second < 180; second++) {
+      await cluster.runFor(1000);
+      expect(idle.map((node) => seen(node).length)).toEqual([5, 5, 5, 5]);
+    }
+  });
 
   test('would blame the others if it did not know of its backlog', async () => {
     await using cluster = new Cluster({ config: gossipPresets.dskit });

@@ -123,7 +123,7 @@ export class Driver {
       eventLoop: options.eventLoop,
       dueAt: () => this.#timer?.deadline ?? Number.POSITIVE_INFINITY,
       hasDiallingPeers: () => options.peers.doSomeDial(options.core.live - 1),
-      pull: () => this.#pull(),
+      pull: (mustPush) => this.#pull(mustPush),
       pullIntervalMs: () => pushPullIntervalMs(PULL_INTERVAL_MS, options.core.live),
     });
   }
@@ -311,6 +311,7 @@ export class Driver {
     peers.follow(event);
     metrics.droppedEvents.inc(this.#readers.publish(event));
     if (event.type !== 'accused' || !this.lag.isBehind) return;
+    this.lag.onAccused();
     // The next timer is a long turn away, which can be more than the suspicion has left.
     void Promise.resolve().then(() => this.closed || this.turn((now) => core.gossipNow(now)));
   }
@@ -323,11 +324,12 @@ export class Driver {
   }
 
   /** As {@link LagMonitorOptions.pull}. */
-  async #pull(): Promise<boolean> {
+  async #pull(mustPush: () => boolean): Promise<boolean> {
     const { core, peers, runtime } = this.#options;
     const [from] = runtime.random.shuffle(peers.toPullFrom(core.members()));
     try {
-      if (from) await this.exchanges.pushPull(from.address, { join: false, isPullOnly: true });
+      if (from)
+        await this.exchanges.pushPull(from.address, { join: false, isPullOnly: true, mustPush });
       return true;
     } catch (err) {
       runtime.log.debug({ member: from?.name, err }, 'could not catch up with a member');

@@ -35,8 +35,11 @@ export interface LagMonitorOptions {
   readonly dueAt: () => number;
   /** Whether some member opens a connection for each packet. */
   readonly hasDiallingPeers: () => boolean;
-  /** Fetches and merges some member's full state. Resolves to whether that worked, and never rejects. */
-  readonly pull: () => Promise<boolean>;
+  /**
+   * Fetches and merges some member's full state. It also sends ours if `mustPush` says so when the stream is open. Resolves to
+   * whether that worked, and never rejects.
+   */
+  readonly pull: (mustPush: () => boolean) => Promise<boolean>;
   readonly pullIntervalMs: () => number;
 }
 
@@ -65,6 +68,7 @@ export class LagMonitor implements Disposable {
   #nextPullAt = 0;
   #nextReportAt = 0;
   #hasWarned: boolean = false;
+  #hasRefutation: boolean = false;
 
   constructor(options: LagMonitorOptions) {
     this.#options = options;
@@ -120,6 +124,14 @@ export class LagMonitor implements Disposable {
     if (!this.isBehind) this.#start(tickedAt, tickedAt - longestTurnMs);
   }
 
+  /**
+   * Lets the next pull whose stream opens carry the refutation. A packet first needs a free writer and a connection of its own,
+   * and with TLS those turns can outlast the suspicion.
+   */
+  onAccused(): void {
+    this.#hasRefutation = this.#options.hasDiallingPeers();
+  }
+
   [Symbol.dispose](): void {
     this.#isEnabled = false;
     this.#timer?.[Symbol.dispose]();
@@ -148,6 +160,7 @@ export class LagMonitor implements Disposable {
     if (isLong || this.#gap !== undefined) this.#troubledAt = now;
     if (now - this.#troubledAt >= CALM_MS) {
       this.#timer = undefined;
+      this.#hasRefutation = false;
       transport.connections?.reportLag(0);
       return;
     }
@@ -178,11 +191,17 @@ export class LagMonitor implements Disposable {
     this.#options.transport.connections?.reportLag(lagMs);
   }
 
+  #takeRefutation(): boolean {
+    const hasRefutation = this.#hasRefutation;
+    this.#hasRefutation = false;
+    return hasRefutation;
+  }
+
   /** Pulls overlap, as each takes several turns. */
   async #pull(startedAt: number): Promise<void> {
     const { pull, pullIntervalMs } = this.#options;
     this.#nextPullAt = startedAt + pullIntervalMs();
-    if (!(await pull()) || startedAt < this.#pulledAt) return;
+    if (!(await pull(() => this.#takeRefutation())) || startedAt < this.#pulledAt) return;
     this.#pulledAt = startedAt;
     const to = this.#gap?.to ?? startedAt;
     this.#gap = startedAt >= to ? undefined : { from: startedAt, to };

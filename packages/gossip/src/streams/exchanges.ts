@@ -94,12 +94,15 @@ export class Exchanges {
       signal,
       timeoutMs,
       isPullOnly,
+      mustPush,
       userState,
     }: {
       readonly join: boolean;
       readonly signal?: AbortSignal | undefined;
       readonly timeoutMs?: number | undefined;
       readonly isPullOnly?: boolean;
+      /** Called once the stream is open. If it returns true, that overrides `isPullOnly`. */
+      readonly mustPush?: () => boolean;
       /** Sent in place of the application's full state. */
       readonly userState?: Uint8Array;
     },
@@ -115,9 +118,10 @@ export class Exchanges {
       // A restarted seed takes the first state for the cluster's, even if it is an observer's.
       const proxying = join && joining?.hasLostSeed ? delegate?.proxiedState?.(join) : undefined;
       const proxied = proxying && (await proxying);
-      const own = isPullOnly
-        ? { ...PULL, ...(userState && { userState }) }
-        : turn((now) => core.localState(now, join, userState));
+      const own =
+        isPullOnly && !mustPush?.()
+          ? { ...PULL, ...(userState && { userState }) }
+          : turn((now) => core.localState(now, join, userState));
       const state = proxied ? withAppended(own, proxied) : own;
       using _request = this.ownRequests.add(state);
       const answer = await this.#ask(stream, state, peer);
