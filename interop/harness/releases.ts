@@ -23,6 +23,7 @@ export const ALL_RELEASES = [
   '082a4ca4', // 0.4.0
   '2cd70f14', // 0.5.0
   '0c9446ea', // 0.6.0
+  '884512c3', // 0.7.0
 ] as const;
 
 /** 0.5.0, the last release without heartbeat vectors and digests. */

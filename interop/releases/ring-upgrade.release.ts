@@ -4,7 +4,12 @@ import { expect, onTestFinished, test } from 'vitest';
 
 import { GoPeers } from '../harness/go-peer.ts';
 import { ManagedProcess } from '../harness/managed-process.ts';
-import { FIRST_VECTOR_RELEASE, PRE_VECTOR_RELEASE, programOnRelease } from '../harness/releases.ts';
+import {
+  PRE_VECTOR_RELEASE,
+  programOnRelease,
+  releasesSince,
+  versionOf,
+} from '../harness/releases.ts';
 
 const CURRENT = join(import.meta.dirname, 'ring-watcher.mjs');
 /** The broadcasts that follow any join, and then a heartbeat timeout. */
@@ -37,10 +42,8 @@ function instances() {
   return { running, start, untilVectors, expectHealthy };
 }
 
-test.for([
-  ['0.5.0', PRE_VECTOR_RELEASE],
-  ['0.6.0', FIRST_VECTOR_RELEASE],
-])(
+// Not only the oldest and the newest: releases differ in how they send heartbeats.
+test.for(releasesSince(PRE_VECTOR_RELEASE).map((commit) => [versionOf(commit), commit]))(
   'no instance is unhealthy in an upgrade from %s, or in its rollback',
   { timeout: 300_000 },
   async ([, commit]) => {
