@@ -5,9 +5,13 @@ import { expect, test } from 'vitest';
 const cwd = join(import.meta.dirname, '../..');
 const linesOf = (script) =>
   execFileSync('bash', ['-c', script], { cwd, encoding: 'utf8' }).trim().split('\n');
+const columnOfJobs = (level, column) =>
+  linesOf(
+    `level=${level}; at() { [ "$1" = $level ]; }; source .ci/jobs.sh; all_jobs | cut -d " " -f ${column}`,
+  );
 
 test('the full level has a job for each test file with real processes', () => {
-  const jobs = linesOf('at() { [ "$1" = full ]; }; source .ci/jobs.sh; all_jobs | cut -d " " -f 3');
+  const jobs = columnOfJobs('full', 3);
   const files = linesOf('git ls-files').filter((file) =>
     /\.(interop|release|install)\.ts$/.test(file),
   );
@@ -20,9 +24,7 @@ test('the full level has a job for each test file with real processes', () => {
 test.for(['quick', 'full', 'nightly'])(
   'each job of the %s level is in a lane that runs',
   (level) => {
-    const lanes = linesOf(
-      `level=${level}; at() { [ "$1" = $level ]; }; source .ci/jobs.sh; all_jobs | cut -d " " -f 2`,
-    );
+    const lanes = columnOfJobs(level, 2);
     expect(linesOf(String.raw`grep -oP 'jobs_in \K\w+' .ci/run`)).toEqual(
       expect.arrayContaining(lanes),
     );
