@@ -42,7 +42,7 @@ function instances() {
   return { running, start, untilVectors, expectHealthy };
 }
 
-// Not only the oldest and the newest: releases differ in how they send heartbeats.
+// Releases differ in how they send heartbeats, so the full level upgrades from each one since 0.5.0.
 test.for(releasesSince(PRE_VECTOR_RELEASE).map((commit) => [versionOf(commit), commit]))(
   'no instance is unhealthy in an upgrade from %s, or in its rollback',
   { timeout: 300_000 },

@@ -1,4 +1,4 @@
-// It must not wait for a CPU: a node that lags pulls full states, and some of these tests count them.
+// These tests need a high CPU priority: some count full-state transfers, and a node that lags makes extra ones.
 import { type Cluster, joinCluster } from '@ml/cluster';
 import { ringCodec } from '@ml/ring';
 import { beforeAll, describe, expect, test } from 'vitest';

@@ -4,7 +4,10 @@ import { describe, expect, test } from 'vitest';
 import { gossipPresets } from '../src/index.ts';
 import { Cluster, seen } from './cluster.ts';
 
-/** Adds a member with a kernel. Between `clog()` and `drain()` it accepts nothing, but can dial. `isMute`: only streams. */
+/**
+ * Adds a member with a kernel. Between `clog()` and `drain()` it accepts nothing, but can dial. With `isMute`, the packets that
+ * it sends in that time are dropped.
+ */
 async function addBusy(cluster, { isAware = true, isMute = false } = {}) {
   let since: number | undefined;
   const [metrics, blamed] = [memoryMetrics(), []];

@@ -125,8 +125,8 @@ export class LagMonitor implements Disposable {
   }
 
   /**
-   * Lets the next pull whose stream opens carry the refutation. A packet first needs a free writer and a connection of its own,
-   * and with TLS those turns can outlast the suspicion.
+   * Makes the next pull also push our state, which contains the refutation. Sending that as a packet needs a new connection,
+   * and with TLS a busy member may not open one before the suspicion times out.
    */
   onAccused(): void {
     this.#hasRefutation = this.#options.hasDiallingPeers();
