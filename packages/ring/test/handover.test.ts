@@ -214,3 +214,27 @@ test('a member whose seed is silent waits for its join, but runs all tasks withi
   await runtime.runFor(2000);
   expect(served()).toBe(SHARDS.length);
 });
+
+describe.each(['dns+workers:7946', 'workers:7946'])('while DNS has no address for %s', (name) => {
+  test('workers that start together run no key twice', async () => {
+    const { start, runtime, dns, faults, served } = consumers();
+    for (const at of [1, 2, 3]) await start(at, 0, { join: [name] });
+    await runtime.runFor(30_000);
+    dns.answer = [1, 2, 3].map(hostOf);
+    await runtime.runFor(20_000);
+    expect([faults, served()]).toEqual([[], SHARDS.length]);
+  });
+
+  test.each([
+    ['as long as values do', {}, {}, 60_000],
+    ['for joinWaitMs', {}, { joinWaitMs: 20_000 }, 20_000],
+    ['for a timeoutMs that is set', { timeoutMs: 5000 }, {}, 5000],
+  ])('tasks wait %s', async (_, handover, store, waitMs) => {
+    const { start, runtime, served } = consumers({ handover });
+    await start(1, 0, { join: [name], ...store });
+    await runtime.runFor(waitMs - 500);
+    expect(served()).toBe(0);
+    await runtime.runFor(1000);
+    expect(served()).toBe(SHARDS.length);
+  });
+});

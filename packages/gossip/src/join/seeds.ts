@@ -16,7 +16,7 @@ import {
 } from '@ml/runtime';
 import { formatAddress, parseAddress, parseIp } from '@ml/transport';
 import { JoinAddressError } from '../errors.ts';
-import { parseJoinAddress } from './address.ts';
+import { hostOf, parseJoinAddress } from './address.ts';
 import type { ResolveHost } from './join-addresses.ts';
 
 interface Wait {
@@ -76,6 +76,8 @@ export class Seeds {
   readonly #hostFailures = new BoundedMap<string, string | undefined>(MAX_HOSTS);
   /** The entries and host names that a search domain has denied, in a lookup that then failed. */
   readonly #denied = new BoundedMap<string, true>(MAX_HOSTS);
+  /** The host names for which DNS's last answer had no address. */
+  readonly #absentHosts = new BoundedMap<string, true>(MAX_HOSTS);
   /** Whether one {@link resolve} has had an answer for all entries. */
   #hasResolved: boolean = false;
 
@@ -124,6 +126,12 @@ export class Seeds {
     return this.#denied.size > 0 && [...hosts, ...specs].every((name) => this.#denied.has(name));
   }
 
+  /** Whether DNS has given no address for any join entry, so that there is no seed to dial. */
+  get hasNoAddress(): boolean {
+    const seeds = this.#resolution?.addresses ?? this.#entries;
+    return seeds.every((seed) => this.#absentHosts.has(hostOf(seed)));
+  }
+
   /** Resolves a host name, and keeps the outcome for {@link lookupFailure}. Joins must use it too. */
   readonly resolveHost: ResolveHost = async (host, wait) => {
     const failures = this.#hostFailures;
@@ -131,9 +139,14 @@ export class Seeds {
     try {
       const ips = await this.#options.resolveHost(host, wait);
       failures.set(host, undefined);
+      if (ips.length === 0) this.#absentHosts.set(host, true);
+      else this.#absentHosts.delete(host);
       return ips;
     } catch (error) {
-      if (isPartial(error)) this.#denied.set(host, true);
+      if (isPartial(error)) {
+        this.#denied.set(host, true);
+        this.#absentHosts.set(host, true);
+      }
       if (failures.get(host))
         failures.set(host, `cannot look up ${JSON.stringify(host)}: ${errorMessage(error)}`);
       throw error;

@@ -109,6 +109,7 @@ export class KvMember {
       memberlist: () => this.#memberlist,
       observer: () => this.#observer,
       isJoining: () => this.waitingFor !== undefined,
+      hasNoSeedAddress: () => this.seeds.hasNoAddress,
     });
     this.#timers.push(this.sync);
     this.#delegate = new KvDelegate({

@@ -21,6 +21,7 @@ const LOG_INTERVAL_MS = 60_000;
 
 export interface TaskParts extends SyncParts {
   readonly isJoining: () => boolean;
+  readonly hasNoSeedAddress: () => boolean;
 }
 
 interface Batch {
@@ -33,6 +34,7 @@ export class HandoverExchange implements HoldsContext {
   readonly runtime: Runtime;
   readonly holds: Holds = new Holds(this);
   readonly isJoining: () => boolean;
+  readonly hasNoSeedAddress: () => boolean;
   readonly #parts: TaskParts;
   readonly #sender: TaskSender;
   readonly #log: LimitedLog;
@@ -46,6 +48,7 @@ export class HandoverExchange implements HoldsContext {
   constructor(runtime: Runtime, parts: TaskParts, sender: TaskSender) {
     this.runtime = runtime;
     this.isJoining = parts.isJoining;
+    this.hasNoSeedAddress = parts.hasNoSeedAddress;
     this.#parts = parts;
     this.#sender = sender;
     this.#newcomers = new RecentPeers(runtime.clock);

@@ -18,6 +18,8 @@ export interface HoldRequest {
   /** See {@link Question.checkpointKey}. */
   readonly checkpointKey: string;
   readonly timeoutMs: number;
+  /** Whether the program has left the timeout unset. The time for which DNS lists no seed then does not count towards it. */
+  readonly isDefaultTimeout?: boolean;
   /** Whether the heartbeat of the member at this `host:port` has expired. */
   readonly hasExpired: (addr: string) => boolean;
   /** Called when a member first answers that it holds the key. */
@@ -40,7 +42,9 @@ export interface HoldsContext {
   peers(): readonly Peer[];
   /** Whether this member may not have met its cluster yet. */
   isJoining(): boolean;
-  /** Whether it has left, or is taken for dead. */
+  /** Whether DNS has no address for any of this member's seeds. */
+  hasNoSeedAddress(): boolean;
+  /** Whether the peer has left, or is taken for dead. */
   isGone(peer: Peer): boolean;
   ask(to: Peer, ticket: number, request: HoldRequest): void;
   answer(to: Peer, question: Question, isHeld: boolean): void;
@@ -219,9 +223,11 @@ export class Holds implements Disposable {
   /** Counts rounds instead of reading the clock, or a pause of this process would make all others look silent. */
   #nextRound(): void {
     const [peers, isJoining] = [this.#context.peers(), this.#context.isJoining()];
+    // DNS can cache "no such name" for 30 s. Members that start in that time cannot meet, and each would run every task.
+    const awaitsDns = isJoining && this.#context.hasNoSeedAddress();
     for (const wait of this.#waits.values()) {
-      wait.joiningRounds = isJoining ? wait.joiningRounds - 1 : 0;
-      wait.roundsLeft -= 1;
+      if (!awaitsDns) wait.joiningRounds = isJoining ? wait.joiningRounds - 1 : 0;
+      if (!(awaitsDns && wait.hold.request.isDefaultTimeout)) wait.roundsLeft -= 1;
       if (wait.roundsLeft > 0) {
         for (const open of wait.open.values()) this.#askAgain(wait, open);
         this.#include(wait, peers);

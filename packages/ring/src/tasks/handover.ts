@@ -94,12 +94,13 @@ export class Handover {
 
   #hold(key: string): HeldKey {
     const { ring, metrics, hasExpired } = this.#setup;
-    const { name = '', timeoutMs = DEFAULT_TIMEOUT_MS, checkpointPrefix } = this.#options;
+    const { name = '', timeoutMs, checkpointPrefix } = this.#options;
     const passedOver = new Set<string>();
     const hold = this.#channel.hold({
       key: `${ring.key}\n${name}\n${shortKey(key)}`,
       checkpointKey: checkpointPrefix === undefined ? '' : checkpointPrefix + shortKey(key),
-      timeoutMs,
+      timeoutMs: timeoutMs ?? DEFAULT_TIMEOUT_MS,
+      isDefaultTimeout: timeoutMs === undefined,
       hasExpired,
       onHeldBy: (member) => {
         const text = 'a task waits until another member has released its key';
