@@ -36,6 +36,7 @@ all_jobs() {
     echo packaging queue tarballs
   fi
   if at full; then
+    echo simulations background compare
     echo unit background package_wiring
     echo site background site
   fi
@@ -117,6 +118,8 @@ fixed_seeds() {
   step 'scenario big-ring' ml-sim run big-ring
   step 'swarm: 20 fixed seeds' ml-sim swarm --seeds 20 --workers 2
 }
+
+compare() { step 'beside the newest release' pnpm run compare; }
 
 fresh_seeds() {
   step 'fuzzing: 10 s for each target' pnpm run fuzz all --seconds 10 --seed "$ML_TEST_SEED"

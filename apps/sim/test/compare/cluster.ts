@@ -1,0 +1,162 @@
+/** The cluster that the manual recommends, as simulated processes of worker.mjs. */
+import type { SupervisedReplica } from '../../src/world/program/replica.ts';
+import { prepareSimulation } from '../../src/world/program/simulate.ts';
+import { internalsOf, release, type Simulation } from '../../src/world/program/simulation.ts';
+import type { Figures } from './figures.ts';
+import { KEYS, Meter } from './meter.ts';
+
+/** The options of one process. */
+export interface Spec {
+  /** Default: an instance of the ring that runs tasks. */
+  readonly role?: 'store' | 'observer' | 'forwarder';
+  readonly name?: string;
+  readonly join?: string | readonly string[];
+  /** Options of `joinRing()`. */
+  readonly ring?: object;
+  /** How long the process goes on after `shutdown()`. */
+  readonly lingerMs?: number;
+}
+
+export interface Situation {
+  /** Applies to all processes. */
+  readonly spec?: Spec;
+  /** Whether `run` starts the first member. Otherwise it gets a settled cluster that holds 100 kB of values. */
+  readonly isCold?: boolean;
+  run(cluster: Cluster): Promise<unknown>;
+}
+
+/** The address of the first machine. It runs a forwarder in every situation, and DNS does not list it. */
+export const BALANCED = '10.0.0.1:7946';
+/** The addresses of the first members. */
+export const SEEDS = ['10.0.0.2:7946', '10.0.0.3:7946', '10.0.0.4:7946'];
+export const MEMBERS: readonly Spec[] = [
+  {},
+  {},
+  {},
+  {},
+  { role: 'store' },
+  { role: 'store' },
+  { role: 'store' },
+  { role: 'observer' },
+];
+const SERVICE = 'workers.internal';
+/** By then the broadcasts of the joins are over. */
+const CALM_MS = 15_000;
+/** Longer than a failover with the defaults. */
+const SETTLE_MS = 20_000;
+const READY_LIMIT_MS = 90_000;
+
+export async function measure(
+  { spec, isCold, run }: Situation,
+  {
+    program,
+    seed,
+    hasHandover,
+    showsLogs,
+  }: { program: string; seed: number; hasHandover: boolean; showsLogs: boolean },
+): Promise<Figures> {
+  const specs: Spec[] = [{ role: 'forwarder' }];
+  const common = { join: `dns+${SERVICE}:7946`, keys: KEYS, hasHandover, ...spec };
+  const env = ({ index }) => ({ SPEC: JSON.stringify({ ...common, ...specs[index] }) });
+  const { sim, started } = await prepareSimulation({
+    program,
+    seed,
+    replicas: 1,
+    env,
+    hostnames: [SERVICE],
+  });
+  try {
+    await started;
+    if (showsLogs)
+      sim.onLog(({ atMs, replica, text }) =>
+        console.error((atMs / 1000).toFixed(1), replica, text),
+      );
+    using meter = new Meter(sim, hasHandover);
+    const cluster = new Cluster(sim, specs, meter);
+    if (!isCold) {
+      await cluster.addReady(...MEMBERS);
+      await cluster.write(cluster.workers[0], 100);
+      // Each seed meets another phase of the heartbeats.
+      await sim.advance(CALM_MS + seed * 700);
+    }
+    meter.reset();
+    await run(cluster);
+    await sim.advance(SETTLE_MS);
+    return { ...meter.figures, lostValues: await cluster.lostValues() };
+  } finally {
+    release(sim);
+  }
+}
+
+export class Cluster {
+  readonly sim: Simulation;
+  readonly #specs: Spec[];
+  readonly #meter: Meter;
+  #written = 0;
+
+  constructor(sim: Simulation, specs: Spec[], meter: Meter) {
+    this.sim = sim;
+    this.#specs = specs;
+    this.#meter = meter;
+    const [forwarder] = this.#fleet.all;
+    internalsOf(sim).world.names.setListed(forwarder.owner.machine, false);
+    sim.every(1000, () =>
+      forwarder.call(
+        'setBackends',
+        this.members.map(({ address }) => address),
+      ),
+    );
+  }
+
+  /** The running members, oldest first. */
+  get members(): SupervisedReplica[] {
+    return this.#fleet.running.slice(1);
+  }
+
+  get workers(): SupervisedReplica[] {
+    return this.members.filter((one) => this.specOf(one).role === undefined);
+  }
+
+  specOf(replica: SupervisedReplica): Spec {
+    return this.#specs[this.#fleet.all.indexOf(replica)];
+  }
+
+  /** Starts processes on new machines. */
+  async add(...specs: Spec[]): Promise<SupervisedReplica[]> {
+    this.#specs.push(...specs);
+    await this.sim.whileTimePasses(() => this.#fleet.add(specs.length));
+    return this.#fleet.all.slice(-specs.length);
+  }
+
+  async addReady(...specs: Spec[]): Promise<void> {
+    await this.untilReady(...(await this.add(...specs)));
+  }
+
+  untilReady(...replicas: SupervisedReplica[]): Promise<void> {
+    const areReady = () => replicas.every((one) => this.#meter.hasBeenReady(one));
+    return this.sim.until(areReady, { within: READY_LIMIT_MS });
+  }
+
+  /** Stops processes. Their addresses then fall silent, as those of deleted pods do. */
+  async retire(...replicas: SupervisedReplica[]): Promise<void> {
+    await Promise.all(replicas.map((one) => this.sim.stop(one, { grace: '1m' })));
+    await this.sim.advance(500);
+    for (const one of replicas) one.remove();
+  }
+
+  /** Writes new values of 1 kB each. */
+  async write(replica: SupervisedReplica, count: number): Promise<void> {
+    await replica.call('write', this.#written, count);
+    this.#written += count;
+  }
+
+  /** How many values the member with the fewest lacks. */
+  async lostValues(): Promise<number> {
+    const counts = await Promise.all(this.members.map((one) => one.call<number>('countValues')));
+    return this.#written - Math.min(...counts);
+  }
+
+  get #fleet() {
+    return internalsOf(this.sim).fleet;
+  }
+}

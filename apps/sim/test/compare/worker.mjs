@@ -1,0 +1,71 @@
+// One process of a compared cluster. SPEC is a `Spec` of cluster.ts, and meter.ts reads `kv.probe`.
+import { connect, createServer } from 'node:net';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { joinKv } from '@ml/kv/node';
+import { joinRing } from '@ml/ring';
+
+const PORT = 7946;
+const SECRET = 'a-secret-that-only-this-simulation-has-0123456789';
+const DRAIN_MS = 200;
+const spec = JSON.parse(process.env.SPEC);
+const probe = { plain: new Set(), ordered: new Set(), aborts: 0 };
+
+if (spec.role === 'forwarder') forward();
+else await startMember();
+
+export async function write(prefix, count) {
+  // 1 kB that does not compress to nothing.
+  const text = () => btoa(String.fromCharCode(...crypto.getRandomValues(new Uint8Array(750))));
+  for (let at = 0; at < count; at++) await probe.values.set(`${prefix}/${at}`, text());
+}
+
+export async function countValues() {
+  return probe.values.waitingFor ? 0 : (await probe.values.list()).length;
+}
+
+export function setBackends(addresses) {
+  spec.backends = addresses;
+}
+
+async function startMember() {
+  const { role, name, join, ring: options, lingerMs = 0 } = spec;
+  const kv = await joinKv({ name, join, secret: SECRET });
+  probe.values = kv.values();
+  kv.probe = probe;
+  process.once('SIGTERM', async () => {
+    await kv.shutdown();
+    await sleep(lingerMs);
+    process.exit();
+  });
+  if (role === 'store') return;
+  const mode = role === 'observer' ? 'observer' : 'member';
+  const ring = await joinRing({ kv, name: 'workers', mode, ...options });
+  if (role === 'observer') return;
+  ring.runPerKey(spec.keys, taskIn(probe.plain));
+  if (spec.hasHandover) ring.runPerKey(spec.keys, taskIn(probe.ordered), { handover: {} });
+}
+
+function taskIn(running) {
+  return async (key, { signal }) => {
+    running.add(key);
+    await new Promise((resolve) => signal.addEventListener('abort', resolve));
+    probe.aborts += 1;
+    await sleep(DRAIN_MS);
+    running.delete(key);
+  };
+}
+
+/** A load balancer: each connection goes to the next backend, and is cut if there is none. */
+function forward() {
+  let turn = 0;
+  createServer({ allowHalfOpen: true }, (client) => {
+    const host = spec.backends?.[turn++ % spec.backends.length];
+    if (host === undefined) return client.destroy();
+    const backend = connect({ host, port: PORT, allowHalfOpen: true });
+    for (const [from, to] of [
+      [client, backend],
+      [backend, client],
+    ])
+      from.on('error', () => to.destroy()).pipe(to);
+  }).listen(PORT);
+}
