@@ -87,6 +87,7 @@ export function fuzzStore(_input: Uint8Array, random: Random): void {
     memberlist: () => undefined,
     observer: () => undefined,
     isJoining: () => false,
+    isRefused: () => false,
     hasNoSeedAddress: () => false,
   };
   const options = {

@@ -158,6 +158,11 @@ export interface Transport extends AsyncDisposable {
    * `undecided`: it may be suspected, but not declared dead yet. Transports without such evidence omit this.
    */
   liveness?(of: Address): 'slow' | 'undecided' | undefined;
+  /**
+   * Probes an address that cuts this member's streams. If a member on another machine runs there, resolves to the likely cause,
+   * such as "it has another secret". Never rejects. Transports that cannot recognise a member omit this.
+   */
+  explainRefusal?(by: Address, signal: AbortSignal): Promise<string | undefined>;
   /** Opens a stream. @throws {DialError} if that fails or takes too long. */
   dial(to: Address, options: DialOptions): Promise<Stream>;
 }

@@ -145,6 +145,10 @@ export class MessageTransport implements Transport {
     return await this.#options.inner.dial(to, withConnectLimit(options));
   }
 
+  async explainRefusal(by: Address, signal: AbortSignal): Promise<string | undefined> {
+    return await this.#options.inner.explainRefusal?.(by, signal);
+  }
+
   async [Symbol.asyncDispose](): Promise<void> {
     this.#isClosed = true;
     this.#checks?.[Symbol.dispose]();

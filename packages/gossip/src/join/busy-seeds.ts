@@ -70,7 +70,7 @@ export class BusySeeds {
 }
 
 /** Whether the TCP handshake succeeded, and the TLS handshake or the exchange timed out. */
-function isUnanswered(error: unknown): boolean {
+export function isUnanswered(error: unknown): boolean {
   return (error instanceof DialError ? error.cause : error) instanceof TimeoutError;
 }
 

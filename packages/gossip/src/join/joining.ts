@@ -1,11 +1,11 @@
-import type { Address } from '@ml/transport';
+import type { Address, Transport } from '@ml/transport';
 import type { JoinState } from './state.ts';
 
 /** Who is at an address. `foreign`: a program that hangs up, such as a member of another cluster. */
 export type Occupant = 'self' | 'member' | 'foreign' | 'refused' | 'silent';
 
 /** What joining needs of a member, beyond its public interface. */
-export interface JoiningMember {
+export interface JoiningMember extends Pick<Transport, 'explainRefusal'> {
   readonly address: Address;
   /** Never rejects. */
   identify(to: Address, timeoutMs: number): Promise<Occupant>;
@@ -27,6 +27,10 @@ export interface Joining {
   attach?(member: JoiningMember): void;
   /** The process at this address may have ended. */
   onLost?(address: Address): void;
+  /** The process at this address has accepted the connection of a join, and has hung up without an answer. */
+  onCut?(address: Address): void;
+  /** A member at this IP has opened a stream with another label. */
+  onOtherLabel?(ip: string): void;
   onCompleteAnswer(): void;
   /** The full state of another member has been merged. */
   onState(): void;

@@ -4,6 +4,7 @@ import { isAlone, isDefaultPort } from './alone.ts';
 import { FastJoinError } from './errors.ts';
 import { Joiner, type JoinFailure, SLOW_SEED_MS } from './joiner.ts';
 import type { Joining, JoiningMember, Occupant } from './joining.ts';
+import { RefusingSeeds } from './refusing-seeds.ts';
 import { Rejoiner, type RejoinOptions } from './rejoiner.ts';
 import { REDIAL_MS } from './sole-seed.ts';
 import {
@@ -25,6 +26,8 @@ export interface JoinScheduleOptions extends RejoinOptions {
   readonly unreachableAt?: () => string | undefined;
   /** See {@link isAlone}. Default false. */
   readonly mayBeUnlisted?: boolean;
+  /** For how long after its start a member that a seed refuses does not count as the first. Default 0: refusals are ignored. */
+  readonly refusalWaitMs?: number;
   /** What {@link JoinSchedule.joined} rejects with when the signal aborts. Default: the signal's reason. */
   readonly stoppedError?: () => Error;
   /** Called when the last attempt of the background join has failed. With it, the member does not rejoin after that. */
@@ -54,6 +57,7 @@ export class JoinSchedule implements Joining {
   /** Knowing a peer is not enough: a restarted member hears of peers by gossip before it has their state. */
   #peerStates = 0;
   #member: JoiningMember | undefined;
+  #refusingSeeds: RefusingSeeds | undefined;
   #isProvenAlone: boolean = false;
   /** Kept, or a seed that goes silent later would end readiness. */
   #alone: JoinState | undefined;
@@ -121,6 +125,21 @@ export class JoinSchedule implements Joining {
 
   attach(member: JoiningMember): void {
     this.#member = member;
+    const isUndecided = (): boolean => this.#heedsRefusals && this.state.type === 'unknown';
+    this.#refusingSeeds = new RefusingSeeds({ member, isUndecided, ...this.#options });
+  }
+
+  /** Why this member is not ready, if the cause is a seed with another secret or label. */
+  get refusal(): string | undefined {
+    return this.#heedsRefusals ? this.#refusingSeeds?.reason : undefined;
+  }
+
+  onCut(address: Address): void {
+    this.#refusingSeeds?.onCut(address);
+  }
+
+  onOtherLabel(ip: string): void {
+    this.#refusingSeeds?.onOtherLabel(ip);
   }
 
   /** Whether it has found that nothing else runs at its seeds, so their refusals are no sign of a partition. */
@@ -166,8 +185,14 @@ export class JoinSchedule implements Joining {
 
   /** @throws {FastJoinError} when too few answer and `abortIfFastJoinFails` is set */
   async atStart(): Promise<void> {
+    this.#startedAt = this.#options.runtime.clock.now();
+    await this.#fastJoin();
+    // A ring does not wait for the join, so it would be ready, and run its tasks, until the refusal is known.
+    await this.#refusingSeeds?.start();
+  }
+
+  async #fastJoin(): Promise<void> {
     const { runtime, signal, members, abortIfFastJoinFails, onAttemptFailed } = this.#options;
-    this.#startedAt = runtime.clock.now();
     try {
       const reached = await this.#joiner.fastJoin({ signal });
       runtime.log.debug({ reached }, 'reached members at startup');
@@ -218,6 +243,11 @@ export class JoinSchedule implements Joining {
     this.#rejoiner.start();
   }
 
+  get #heedsRefusals(): boolean {
+    const { runtime, refusalWaitMs = 0 } = this.#options;
+    return this.#peerStates === 0 && runtime.clock.now() - this.#startedAt < refusalWaitMs;
+  }
+
   #stateWithin(limitMs: number): JoinState {
     const facts = this.#facts();
     if (this.#alone !== undefined && !facts.hasPeerState) return this.#alone;
@@ -236,6 +266,8 @@ export class JoinSchedule implements Joining {
       isDnsFailurePartial: seeds.isFailurePartial,
       failures: this.failures,
       busySeed: this.#hasStarted ? this.pendingSeeds[0] : undefined,
+      refusal: this.refusal,
+      mayBeRefused: this.#refusingSeeds?.isChecking,
       unreachableAt: unreachableAt?.(),
       addressHolder: this.#member?.addressHolder(),
       hasPeerState: this.#peerStates > 0,

@@ -15,7 +15,7 @@ export type JoinState =
       readonly type: 'unknown';
       /**
        * - `unreachable`: no other member can connect to this one.
-       * - `busySeed`: a process accepts connections at a seed, but has not answered.
+       * - `busySeed`: a process accepts connections at a seed, but has not answered, or is a member with another secret or label.
        * - `dnsFailure`: the name of a seed has had no answer yet, not even "no such name".
        * - `noAddress`: DNS says that the seeds have no address.
        * - `noAnswer`: the seeds refuse connections or are silent.
@@ -29,6 +29,8 @@ export type JoinState =
         | 'noAnswer'
         | 'onlyItself';
       readonly reason: string;
+      /** Set if the cause is a seed with another secret or label. */
+      readonly isRefused?: true;
     };
 
 /** The result of the join at startup, so far. */
@@ -52,6 +54,10 @@ export interface JoinFacts {
   /** The addresses whose last join failed. */
   readonly failures?: readonly JoinFailure[] | undefined;
   readonly busySeed?: string | undefined;
+  /** As `RefusingSeeds.reason`. */
+  readonly refusal?: string | undefined;
+  /** As `RefusingSeeds.isChecking`. */
+  readonly mayBeRefused?: boolean | undefined;
   /** The address that this member advertises, if no other member can reach it there. */
   readonly unreachableAt?: string | undefined;
   /** The other member that answers there. */
@@ -95,6 +101,9 @@ export function joinStateOf(facts: JoinFacts, limitMs: number = Infinity): JoinS
       `no other member can reach this node at ${unreachableAt}; ${cure}`,
     );
   }
+  // A cause of its own would break the programs that handle each of the released ones.
+  if (facts.refusal !== undefined)
+    return { type: 'unknown', cause: 'busySeed', reason: facts.refusal, isRefused: true };
   if (busySeed !== undefined)
     return unknown(
       'busySeed',
@@ -112,7 +121,7 @@ export function joinStateOf(facts: JoinFacts, limitMs: number = Infinity): JoinS
       : (dnsFailure ?? failures[0]?.message);
     const untilMs = signOfOthers ? SEARCH_LIMIT_MS : FIRST_MEMBER_GRACE_MS;
     const reason = signOfOthers ?? 'the join entries lead to this node only';
-    if (upMs >= untilMs) return { type: 'alone', reason };
+    if (upMs >= untilMs && !facts.mayBeRefused) return { type: 'alone', reason };
     const cause = signOfOthers ? 'noAnswer' : 'onlyItself';
     return unknown(dnsFailure ? 'dnsFailure' : cause, reason, untilMs);
   }

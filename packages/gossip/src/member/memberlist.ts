@@ -128,6 +128,7 @@ export async function createMemberlist(given: AnyOptions): Promise<Memberlist> {
   joining?.attach?.({
     address: transport.advertised,
     identify: (to, timeoutMs) => driver.exchanges.identify(to, timeoutMs),
+    explainRefusal: async (by, signal) => await transport.explainRefusal?.(by, signal),
     addressHolder: () => core.addressHolder,
   });
   try {
@@ -211,7 +212,7 @@ class OpenMemberlist implements Memberlist {
       assertOpen: () => this.#assertOpen('a join'),
       pushPull: (to) => {
         const { exchanges, lag } = this.#driver;
-        const join = () => exchanges.pushPull(to, { join: true, signal, timeoutMs });
+        const join = () => exchanges.join(to, { signal, timeoutMs });
         return this.#core.live > 1 ? join() : lag.watchFirstJoin(join);
       },
     });

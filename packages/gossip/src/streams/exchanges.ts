@@ -54,6 +54,12 @@ const PULL: PushPull = {
   userState: new Uint8Array(0),
 };
 
+interface Limits {
+  readonly signal?: AbortSignal | undefined;
+  /** Default: `streamTimeoutMs` of the configuration. */
+  readonly timeoutMs?: number | undefined;
+}
+
 /** What exchanges over streams need. */
 export interface ExchangeContext {
   readonly core: GossipCore;
@@ -96,10 +102,8 @@ export class Exchanges {
       isPullOnly,
       mustPush,
       userState,
-    }: {
+    }: Limits & {
       readonly join: boolean;
-      readonly signal?: AbortSignal | undefined;
-      readonly timeoutMs?: number | undefined;
       readonly isPullOnly?: boolean;
       /** Called once the stream is open. If it returns true, that overrides `isPullOnly`. */
       readonly mustPush?: () => boolean;
@@ -148,6 +152,16 @@ export class Exchanges {
       if (join && answer.join) joining?.onCompleteAnswer();
       return answer.userState;
     });
+  }
+
+  /** The push/pull of a join. @throws as {@link pushPull} */
+  async join(to: Address, limits: Limits): Promise<void> {
+    try {
+      await this.pushPull(to, { join: true, ...limits });
+    } catch (error) {
+      if (isCut(error)) this.#context.joining?.onCut?.(to);
+      throw error;
+    }
   }
 
   /** Finds out who is at an address, without joining it. Never rejects. */
@@ -273,13 +287,7 @@ export class Exchanges {
 
   /** Dials, does the work, and closes the stream. Dialling and the work have `timeoutMs` each. */
   async #withStream<T>(
-    options: {
-      readonly to: Address;
-      readonly what: string;
-      readonly signal?: AbortSignal | undefined;
-      /** Default: `streamTimeoutMs` of the configuration. */
-      readonly timeoutMs?: number | undefined;
-    },
+    options: Limits & { readonly to: Address; readonly what: string },
     work: (stream: Stream) => Promise<T>,
   ): Promise<T> {
     const { transport, runtime, config, closing } = this.#context;

@@ -69,12 +69,13 @@ export class StreamServer {
   }
 
   async #handle(stream: Stream): Promise<void> {
-    const { core, metrics } = this.#context;
+    const { core, metrics, joining } = this.#context;
     const request = await this.#read(stream);
     if (request.type === 'failed') {
       const { error, reply } = request;
       if (error.reason === 'closed') return;
       metrics.rejected(error.reason);
+      if (error.reason === 'bad_label') joining?.onOtherLabel?.(stream.remote.host);
       this.#warn(stream, error, 'ignored a bad message on a stream');
       if (reply) await this.#write(stream, { type: 'error', text: error.message });
       return;

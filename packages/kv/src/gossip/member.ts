@@ -35,7 +35,7 @@ import { LateCodecs } from './late-codecs.ts';
 import { announceLeave, leaveCluster, QUICK_LEAVE } from './leaving.ts';
 import { type KvState, Lifecycle } from './lifecycle.ts';
 import { Observer } from './observer.ts';
-import type { AllKvOptions, KvEvent } from './options.ts';
+import { type AllKvOptions, type KvEvent, refusalWaitMsOf } from './options.ts';
 import { areAbandoned, PropagationTracker } from './propagation-tracker.ts';
 import { Sync } from './sync.ts';
 
@@ -109,6 +109,7 @@ export class KvMember {
       memberlist: () => this.#memberlist,
       observer: () => this.#observer,
       isJoining: () => this.waitingFor !== undefined,
+      isRefused: () => this.joins.refusal !== undefined,
       hasNoSeedAddress: () => this.seeds.hasNoAddress,
     });
     this.#timers.push(this.sync);
@@ -147,6 +148,7 @@ export class KvMember {
         options.startAfterFirstAnswer && !options.abortIfFastJoinFails
           ? ATTEMPT_LIMIT_MS
           : undefined,
+      refusalWaitMs: refusalWaitMsOf(options),
       stoppedError: () => this.lifecycle.closedError(),
       onRejoined: (addresses, reached) => this.#onEvent({ type: 'rejoined', addresses, reached }),
       onGivenUp: options.abortIfJoinFails ? (error) => void this.#fail(error) : undefined,
@@ -174,6 +176,7 @@ export class KvMember {
     if (!this.lifecycle.hasRun) return 'the store has not started';
     const endsAt = this.#joinWaitEndsAt;
     if (endsAt === undefined) return undefined;
+    if (this.joins.refusal !== undefined) return this.joins.refusal;
     const reason = this.joins.waitingFor({ endsAt, isStrict: this.#options.isJoinWaitGiven });
     const merging = this.#delegate.isMergingState
       ? 'the state of another member is being merged'

@@ -54,7 +54,8 @@ export interface MemberlistKvSettings {
   /**
    * How long after the start plain values wait for the join, unless they were loaded from a file; 0: without limit. After
    * that, a value that this member lacks reads as absent. Default 1 minute. If you set it, a member that counts as the first of
-   * its cluster also waits for each seed that has not answered.
+   * its cluster also waits for each seed that has not answered. A member that a seed refuses for its secret or label waits
+   * without limit, unless you set this.
    */
   readonly joinWaitMs?: number;
   /** Time between rejoins of all addresses in `join`; 0: never. Default 0. As -memberlist.rejoin-interval in dskit. */
@@ -302,4 +303,10 @@ function convertNumbers(options: AllKvOptions): void {
     if (typeof preset !== 'number' || typeof value !== 'string') continue;
     Reflect.set(options, name, Number.isNaN(Number(value)) ? preset : Number(value));
   }
+}
+
+/** How long a member that a seed refuses stays unready. A member that gossips as dskit does also starts as dskit does. */
+export function refusalWaitMsOf({ gossip, isJoinWaitGiven, joinWaitMs }: AllKvOptions): number {
+  if (!gossip.newsAtOnce) return 0;
+  return isJoinWaitGiven && joinWaitMs > 0 ? joinWaitMs : Infinity;
 }

@@ -21,6 +21,7 @@ const LOG_INTERVAL_MS = 60_000;
 
 export interface TaskParts extends SyncParts {
   readonly isJoining: () => boolean;
+  readonly isRefused: () => boolean;
   readonly hasNoSeedAddress: () => boolean;
 }
 
@@ -34,6 +35,7 @@ export class HandoverExchange implements HoldsContext {
   readonly runtime: Runtime;
   readonly holds: Holds = new Holds(this);
   readonly isJoining: () => boolean;
+  readonly isRefused: () => boolean;
   readonly hasNoSeedAddress: () => boolean;
   readonly #parts: TaskParts;
   readonly #sender: TaskSender;
@@ -48,6 +50,7 @@ export class HandoverExchange implements HoldsContext {
   constructor(runtime: Runtime, parts: TaskParts, sender: TaskSender) {
     this.runtime = runtime;
     this.isJoining = parts.isJoining;
+    this.isRefused = parts.isRefused;
     this.hasNoSeedAddress = parts.hasNoSeedAddress;
     this.#parts = parts;
     this.#sender = sender;

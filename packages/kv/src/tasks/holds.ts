@@ -42,6 +42,8 @@ export interface HoldsContext {
   peers(): readonly Peer[];
   /** Whether this member may not have met its cluster yet. */
   isJoining(): boolean;
+  /** Whether a seed refuses this member for its secret or label. */
+  isRefused(): boolean;
   /** Whether DNS has no address for any of this member's seeds. */
   hasNoSeedAddress(): boolean;
   /** Whether the peer has left, or is taken for dead. */
@@ -171,7 +173,8 @@ export class Holds implements Disposable {
         ticket: 0,
         // The round that is under way does not count.
         roundsLeft: hold.request.timeoutMs / ROUND_MS + Number(this.#rounds !== undefined),
-        joiningRounds: this.#context.isJoining() ? MAX_JOINING_ROUNDS : 0,
+        joiningRounds:
+          this.#context.isJoining() || this.#context.isRefused() ? MAX_JOINING_ROUNDS : 0,
         asked: new Set(),
         open: new Map(),
         onAcquired,
@@ -222,6 +225,8 @@ export class Holds implements Disposable {
 
   /** Counts rounds instead of reading the clock, or a pause of this process would make all others look silent. */
   #nextRound(): void {
+    // The members that refuse this one run the tasks and cannot be asked, so no timeout may pass them over.
+    if (this.#context.isRefused()) return;
     const [peers, isJoining] = [this.#context.peers(), this.#context.isJoining()];
     // DNS can cache "no such name" for 30 s. Members that start in that time cannot meet, and each would run every task.
     const awaitsDns = isJoining && this.#context.hasNoSeedAddress();

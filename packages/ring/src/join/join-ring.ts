@@ -123,6 +123,7 @@ export async function joinRing(
         clock: runtime.clock,
         required: strategy.canExpand ? 1 : strategy.required(config.replicationFactor),
         hasObstacle: () => joinObstacle(kv.joinState) !== undefined,
+        isRefused: () => kv.joinState?.type === 'unknown' && kv.joinState.isRefused === true,
         isWarmingUp: () => warmUp.waitingFor !== undefined,
       }),
     };

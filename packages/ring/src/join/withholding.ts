@@ -23,19 +23,21 @@ export interface WithholdingOptions {
   /** How many healthy instances a lookup needs. */
   readonly required: number;
   readonly hasObstacle: () => boolean;
+  /** Whether a seed refuses the member. That seed's cluster has the keys, although this ring shows none of its instances. */
+  readonly isRefused?: () => boolean;
   readonly isWarmingUp: () => boolean;
 }
 
 /**
- * Decides whether an instance stays out of its ring, so that it has no keys: while it warms up, and while it has not joined
+ * Decides whether an instance stays out of its ring, so that it has no keys: while it warms up or is refused, and while it has not joined
  * or cannot be reached, if others can take the keys. R-91, R-93
  */
 export function withholding(options: WithholdingOptions): (isInRing: boolean) => boolean {
-  const { id, ring, clock, required, hasObstacle, isWarmingUp } = options;
+  const { id, ring, clock, required, hasObstacle, isRefused, isWarmingUp } = options;
   /** Since when it could have left the ring. */
   let since: number | undefined;
   return (isInRing) => {
-    if (isWarmingUp()) return true;
+    if (isWarmingUp() || isRefused?.()) return true;
     const healthy =
       hasObstacle() && ring.instances.length > 0 ? ring.getAllHealthy(Write).instances : [];
     const others = healthy.filter((one) => one.id !== id && !one.readOnly && !one.tokens.isEmpty);

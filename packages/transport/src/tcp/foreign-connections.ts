@@ -1,6 +1,7 @@
 import { LimitedLog, type Runtime, type Timers } from '@ml/runtime';
+import { sameBytes } from '@ml/wire';
 import { formatAddress } from '../address.ts';
-import { FOREIGN_HINTS, guessProtocol, HTTP_ANSWER } from './foreign-protocol.ts';
+import { FOREIGN_HINTS, guessProtocol, HTTP_ANSWER, MEMBER_PROBE } from './foreign-protocol.ts';
 import type { TcpTransportMetrics } from './metrics.ts';
 import type { SocketEvents, TcpSocket } from './sockets.ts';
 
@@ -8,6 +9,8 @@ import type { SocketEvents, TcpSocket } from './sockets.ts';
 const HTTP_ANSWER_LIMIT_MS = 1000;
 /** Each remote and protocol is logged once in this time. */
 const LOG_INTERVAL_MS = 3_600_000;
+const PROBE_HINT =
+  'a newcomer checks why this member has refused it: give all members the same secret and label';
 
 /** Turns away port scanners, health checks and others that speak another protocol. T-25 */
 export class ForeignConnections {
@@ -28,9 +31,10 @@ export class ForeignConnections {
     const firstBytes = Array.from(first.subarray(0, 8), (byte) =>
       byte.toString(16).padStart(2, '0'),
     ).join(' ');
+    const hint = sameBytes(first, MEMBER_PROBE) ? PROBE_HINT : FOREIGN_HINTS[protocol];
     this.#metrics.unknownConnections.inc();
     this.#log.error(
-      { remote: formatAddress(remote), protocol, firstBytes, hint: FOREIGN_HINTS[protocol] },
+      { remote: formatAddress(remote), protocol, firstBytes, hint },
       'unknown connection',
       `${remote.host} ${protocol}`,
     );

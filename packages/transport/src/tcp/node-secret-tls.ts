@@ -7,7 +7,7 @@ import type { SecretText } from './secret-text.ts';
 import { COMMENTED_SECRET_ADVICE, explainTlsFailure, SECRET_ADVICE } from './tls-failure.ts';
 
 /** The name in every derived certificate. RFC 6761 reserves `.invalid`. */
-const SERVER_NAME = 'member.invalid';
+export const SERVER_NAME = 'member.invalid';
 
 /**
  * Mutual TLS 1.3 with certificates derived from shared secrets. A member presents the first entry and trusts all of them.

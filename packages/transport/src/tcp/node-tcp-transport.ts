@@ -11,6 +11,7 @@ import { nodeInterfaces } from '../node-interfaces.ts';
 import { routeSeeds } from '../node-routes.ts';
 import type { Address, ClosableTransport, Network } from '../transport.ts';
 import { bindUdp } from '../udp/node-udp-socket.ts';
+import { explainRefusal } from './node-refusal.ts';
 import { secretTls } from './node-secret-tls.ts';
 import type { Security } from './node-security.ts';
 import { nodeSockets } from './node-sockets.ts';
@@ -81,7 +82,11 @@ export async function createTransport(
   warnOfIgnoredPort(settings, transport.advertised);
   // HashiCorp's network is encrypted by the gossip layer, which has its own warning.
   if (network === 'dskit') warnIfOpen(settings, security, transport.advertised);
-  return transport;
+  // Switching TLS with certificate files partitions a cluster by design, so those members must get ready beside any other.
+  if (network !== 'dskit' || settings.tlsEnabled) return transport;
+  return Object.assign(transport, {
+    explainRefusal: (by: Address, signal: AbortSignal) => explainRefusal(by, security, signal),
+  });
 }
 
 /** Reads what a JavaScript caller may pass: one address for a list, IPv6 in brackets, and numbers as text. */

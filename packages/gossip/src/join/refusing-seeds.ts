@@ -1,0 +1,172 @@
+import { BoundedMap, sleep, timeoutSignal } from '@ml/runtime';
+import { type Address, formatAddress, parseAddress } from '@ml/transport';
+import { WireError } from '@ml/wire';
+import { JoinError } from '../errors.ts';
+import { hostOf, isLoopbackHost } from './address.ts';
+import { isCut, isUnanswered } from './busy-seeds.ts';
+import { type JoinerOptions, SLOW_SEED_MS } from './joiner.ts';
+import type { JoiningMember } from './joining.ts';
+import { staggered } from './staggered.ts';
+
+/** Time between two checks of a seed that has refused this member. */
+const CHECK_INTERVAL_MS = 2000;
+/** The wait ends after this many checks in a row without a refusal. One lost connection must not start a second cluster. */
+const MAX_MISSES = 3;
+const LOOKUP_LIMIT_MS = 8000;
+/** How long a stream with another label counts as evidence. `ml-server` dials a missing seed once a minute. */
+const LABEL_MEMORY_MS = 75_000;
+const MAX_REMEMBERED = 50;
+
+interface RefusingSeedsOptions extends Pick<JoinerOptions, 'join' | 'seeds' | 'runtime'> {
+  readonly signal: AbortSignal;
+  readonly member: JoiningMember;
+  /** Whether the member has neither joined nor counts as the first. Only then does a refusal matter. */
+  readonly isUndecided: () => boolean;
+}
+
+interface Refusal {
+  readonly seed: string;
+  readonly cause: string;
+}
+
+/**
+ * Finds a seed on another machine that is a member, but refuses this one for its secret or label. A newcomer that took itself
+ * for the first beside such a seed would get ready without any data, and the deploy would go on to stop the members that have it.
+ *
+ * A seed refuses a join by cutting the connection, but so does a proxy without a backend. So a refusal also needs evidence of
+ * a member: the transport recognises one at that address, the answer is encrypted, or that host has dialled this member with another label.
+ */
+export class RefusingSeeds {
+  readonly #options: RefusingSeedsOptions;
+  /** The seeds that have cut a join, and are yet to be checked. */
+  readonly #suspects = new Set<string>();
+  /** When each IP last opened a stream with another label. */
+  readonly #otherLabels = new BoundedMap<string, number>(MAX_REMEMBERED);
+  #refusal: Refusal | undefined;
+  #hasStarted: boolean = false;
+  #isChecking: boolean = false;
+
+  constructor(options: RefusingSeedsOptions) {
+    this.#options = options;
+  }
+
+  /** Why the member must not get ready, if a seed refuses it. */
+  get reason(): string | undefined {
+    if (this.#refusal === undefined) return undefined;
+    const { seed, cause } = this.#refusal;
+    return `the seed ${seed} refuses this member, probably because ${cause}; give all members the same secret and label, and change a secret only by the rotation in docs/reference/security.md`;
+  }
+
+  /** Whether a seed has cut a join, and it is still open whether that was a refusal. */
+  get isChecking(): boolean {
+    return this.#isChecking;
+  }
+
+  /** Call it after the fast join, so that a member which any seed accepts probes nobody. Resolves after the first check. */
+  async start(): Promise<void> {
+    this.#hasStarted = true;
+    await this.#checkSuspects();
+  }
+
+  onCut(seed: Address): void {
+    if (this.#isLocal(seed) || this.#refusal || !this.#options.isUndecided()) return;
+    this.#suspects.add(formatAddress(seed));
+    void this.#checkSuspects();
+  }
+
+  onOtherLabel(ip: string): void {
+    if (!this.#options.isUndecided()) return;
+    if (!this.#hasOtherLabel(ip)) void this.#suspectSeedsAt(ip);
+    this.#otherLabels.set(ip, this.#options.runtime.clock.now());
+  }
+
+  async #suspectSeedsAt(ip: string): Promise<void> {
+    for (const seed of await this.#listed()) if (hostOf(seed) === ip) this.#suspects.add(seed);
+    await this.#checkSuspects();
+  }
+
+  /** Never rejects. */
+  async #checkSuspects(): Promise<void> {
+    if (!this.#hasStarted || this.#isChecking || this.#refusal !== undefined) return;
+    this.#isChecking = true;
+    while (this.#suspects.size > 0 && this.#refusal === undefined) {
+      const seeds = [...this.#suspects];
+      this.#refusal = await this.#findAmong(seeds);
+      for (const seed of seeds) this.#suspects.delete(seed);
+    }
+    this.#isChecking = false;
+    if (this.#refusal !== undefined) this.#followRefusal().catch((_stopped) => {});
+  }
+
+  /** Keeps the refusal while any listed seed repeats it. */
+  async #followRefusal(): Promise<void> {
+    const { runtime, signal, isUndecided } = this.#options;
+    runtime.log.warn({ reason: this.reason }, 'a seed refuses this member, so it is not ready');
+    for (let misses = 0; misses < MAX_MISSES; ) {
+      await sleep(runtime, CHECK_INTERVAL_MS, { signal });
+      if (!isUndecided()) break;
+      const addresses = await this.#listed();
+      const isLast = (seed: string): number => Number(seed === this.#refusal?.seed);
+      const found = await this.#findAmong(addresses.toSorted((a, b) => isLast(b) - isLast(a)));
+      misses = found === undefined ? misses + 1 : 0;
+      this.#refusal = found ?? this.#refusal;
+    }
+    this.#refusal = undefined;
+    this.#suspects.clear();
+  }
+
+  async #findAmong(seeds: readonly string[]): Promise<Refusal | undefined> {
+    const { runtime, signal, isUndecided } = this.#options;
+    let found: Refusal | undefined;
+    const check = async (seed: string): Promise<void> => {
+      const cause = await this.#causeAt(seed);
+      if (cause !== undefined) found ??= { seed, cause };
+    };
+    const isOver = (): boolean => found !== undefined || signal.aborted || !isUndecided();
+    await staggered(seeds, check, { runtime, isOver });
+    return isUndecided() ? found : undefined;
+  }
+
+  /** Joins the seed after the probe, because the member that the probe finds may have started after the last cut. */
+  async #causeAt(seed: string): Promise<string | undefined> {
+    const { runtime, signal, member, join } = this.#options;
+    const address = parseAddress(seed);
+    if (address === undefined || this.#isLocal(address)) return undefined;
+    using limit = timeoutSignal(runtime, { limitMs: SLOW_SEED_MS, what: 'a probe', signal });
+    const probed = await member.explainRefusal?.(address, limit.signal);
+    // A probe also shows when that member has gone, which the memory of its label would hide.
+    if (probed !== undefined) this.#otherLabels.delete(address.host);
+    try {
+      await join([seed], { signal, timeoutMs: SLOW_SEED_MS });
+      return undefined;
+    } catch (thrown) {
+      const [error] = thrown instanceof JoinError ? thrown.failures : [];
+      // A seed that has refused this member and now hangs has not gone.
+      if (isUnanswered(error) && seed === this.#refusal?.seed) return this.#refusal.cause;
+      if (!isCut(error)) return undefined;
+      if (isUndecryptable(error?.cause)) return 'it has other keys';
+      return probed ?? (this.#hasOtherLabel(address.host) ? 'it has another label' : undefined);
+    }
+  }
+
+  async #listed(): Promise<readonly string[]> {
+    const { seeds, signal } = this.#options;
+    return (await seeds.lookUp({ timeoutMs: LOOKUP_LIMIT_MS, signal })).addresses;
+  }
+
+  #hasOtherLabel(ip: string): boolean {
+    const ageMs = this.#options.runtime.clock.now() - (this.#otherLabels.get(ip) ?? -Infinity);
+    return ageMs < LABEL_MEMORY_MS;
+  }
+
+  /** Services on one machine share the default ports, and rely on their labels and secrets to stay apart. */
+  #isLocal({ host }: Address): boolean {
+    const own = this.#options.member.address.host;
+    return host === own || isLoopbackHost(host) || isLoopbackHost(own);
+  }
+}
+
+/** On HashiCorp's network, a member answers a message that it cannot decrypt with an error, which it encrypts. */
+function isUndecryptable(error: unknown): boolean {
+  return error instanceof WireError && ['wrong_key', 'encrypted'].includes(error.reason);
+}
