@@ -77,7 +77,7 @@ export class FollowedRing implements JoinedRing {
     this.#ids = new IdDetector(kv.runtime.log);
     if (member?.warmUp.waitingFor !== undefined) void this.#prepared(member);
     if (member !== undefined) {
-      member.own.onRivalChange = () => {
+      member.own.onStandbyChange = () => {
         for (const tasks of this.#tasks) tasks.reconcile();
       };
     }
@@ -297,15 +297,15 @@ export class FollowedRing implements JoinedRing {
     // Until then the ring may be one of our own, or hold the entry of an earlier process with our id.
     await untilAborted(this.#prepared(member), signal, 'waiting for keys');
     // Only a check or a heartbeat notices that the previous process has gone, and heartbeats are rare.
-    const rival = async () => (member.own.givesWay ? await this.waitingFor() : undefined);
-    await untilReady(this.#kv.runtime, rival, { timeoutMs: 0, signal });
+    const duplicate = async () => (member.own.isStandby ? await this.waitingFor() : undefined);
+    await untilReady(this.#kv.runtime, duplicate, { timeoutMs: 0, signal });
     yield* this.ring.ownerTables(signal);
   }
 
   #isSelf({ id, addr }: InstanceDesc): boolean {
     const own = this.#member?.own;
     // A younger process with our id puts its address in the entry until our next heartbeat. R-51
-    return id === own?.entry.id && !own.givesWay && (addr === own.entry.addr || own.isInRing);
+    return id === own?.entry.id && !own.isStandby && (addr === own.entry.addr || own.isInRing);
   }
 
   /** Resolves when the instance has found its cluster and has warmed up, or has left. */

@@ -109,7 +109,7 @@ export class BasicInstance implements Lifecycler {
     try {
       await this.#observe();
     } catch (error) {
-      await this.#own.inTurn(() => this.#own.withdraw());
+      await this.#own.serialise(() => this.#own.withdraw());
       throw new JoinRingError(name, { cause: error });
     }
     this.#metrics.tokensToOwn.set(config.numTokens);
@@ -140,7 +140,7 @@ export class BasicInstance implements Lifecycler {
 
   async #command(task: () => Promise<void>): Promise<void> {
     if (this.#closing !== undefined) throw new LifecyclerClosedError(this.#options.name);
-    await this.#own.inTurn(task);
+    await this.#own.serialise(task);
   }
 
   /** Writes the entry in any case. Tokens come from an earlier entry, else from the store; missing ones are taken. */
@@ -148,7 +148,7 @@ export class BasicInstance implements Lifecycler {
     const { identity, config, state = 'ACTIVE', signal } = this.#options;
     const { generator } = this.#own;
     const stored = (await this.#own.loadTokens()) ?? Tokens.none;
-    await this.#own.inTurn(() =>
+    await this.#own.serialise(() =>
       this.#own.writeWhenAllowed(
         'heartbeat',
         (entry, ring, nowUnixMs) => {
@@ -180,7 +180,7 @@ export class BasicInstance implements Lifecycler {
       await untilAborted(period, signal, 'observing the tokens');
       if (left.aborted) return;
     } while (
-      !(await this.#own.inTurn(() => this.#own.keepsTokens(expected, config.numTokens, { signal })))
+      !(await this.#own.serialise(() => this.#own.keepsTokens(expected, config.numTokens, { signal })))
     );
   }
 
@@ -206,7 +206,7 @@ export class BasicInstance implements Lifecycler {
   async #close(): Promise<void> {
     if (this.#steps !== undefined) {
       await this.#steps.announceLeaving((state) =>
-        this.#own.inTurn(() => this.#own.change((entry) => entry.with({ state }))),
+        this.#own.serialise(() => this.#own.change((entry) => entry.with({ state }))),
       );
     }
     await this.#own.leave({ announce: this.#steps === undefined, finalSleepMs: 0 });

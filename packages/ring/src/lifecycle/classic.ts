@@ -147,7 +147,7 @@ class ClassicInstance implements ClassicLifecycler {
   }
 
   async checkReady(): Promise<void> {
-    if (this.#isReady && !this.#own.givesWay) return;
+    if (this.#isReady && !this.#own.isStandby) return;
     await this.#readiness.check(this.entry, this.#joinFailure);
     await this.#own.check();
     this.#isReady = true;
@@ -165,7 +165,7 @@ class ClassicInstance implements ClassicLifecycler {
 
   async #command<T>(task: () => Promise<T>): Promise<T> {
     if (this.#closing !== undefined) throw new LifecyclerClosedError(this.#options.name);
-    return await this.#own.inTurn(task);
+    return await this.#own.serialise(task);
   }
 
   /** Puts the entry in the ring, or takes over the one that an earlier process has left there. R-40 */
@@ -195,7 +195,7 @@ class ClassicInstance implements ClassicLifecycler {
       }
     };
     const make = (entry: InstanceDesc, ring: RingDesc) => ({ entry: register(entry, ring) });
-    await this.#own.inTurn(() => this.#own.writeWhenAllowed('change', make, { signal }));
+    await this.#own.serialise(() => this.#own.writeWhenAllowed('change', make, { signal }));
   }
 
   /** Takes tokens and becomes ACTIVE, unless the instance is so already. Tries until it succeeds or is closed. R-42 */
@@ -233,7 +233,7 @@ class ClassicInstance implements ClassicLifecycler {
     const { generator } = this.#own;
     if (this.entry.state === 'PENDING') {
       await waitUntilCanJoin({ ...this.#options, generator, signal });
-      await this.#own.inTurn(() =>
+      await this.#own.serialise(() =>
         this.#takeTokens(config.observePeriodMs > 0 ? 'JOINING' : 'ACTIVE'),
       );
     }
@@ -241,7 +241,7 @@ class ClassicInstance implements ClassicLifecycler {
       // Remember the tokens now: during the period, a heartbeat can replace tokens that were lost. R-47
       const expected = this.entry.tokens;
       await sleep(runtime, config.observePeriodMs, { signal });
-      await this.#own.inTurn(async () => {
+      await this.#own.serialise(async () => {
         if (this.entry.state !== 'JOINING') return;
         if (await this.#own.keepsTokens(expected, config.numTokens, { signal })) {
           await this.#changeState('ACTIVE');

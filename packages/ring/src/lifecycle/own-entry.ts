@@ -9,7 +9,7 @@ import { runFlush } from './flush.ts';
 import { countLost, fillTokens, unclaimed } from './own-tokens.ts';
 import { effectivePeriodMs } from './period.ts';
 import { Phases } from './phases.ts';
-import { RivalWatch } from './rival.ts';
+import { DuplicateWatch } from './duplicates.ts';
 import { isTooFarAhead, nextStamp } from './stamp.ts';
 import { randomTokenGenerator, type TokenGenerator } from './token-generator.ts';
 import type { BasicLifecyclerConfig, CommonLifecyclerOptions, ShutdownChoices } from './types.ts';
@@ -59,16 +59,16 @@ export class OwnEntry {
   readonly phases: Phases = new Phases();
   readonly generator: TokenGenerator;
   readonly shutdown: ShutdownChoices;
-  /** Called when {@link givesWay} has changed. */
-  onRivalChange: (() => void) | undefined;
+  /** Called when {@link isStandby} has changed. */
+  onStandbyChange: (() => void) | undefined;
   readonly #options: OwnEntryOptions;
-  #gaveWay: boolean = false;
-  readonly #rival: RivalWatch;
+  #wasStandby: boolean = false;
+  readonly #duplicates: DuplicateWatch;
   #entry: InstanceDesc;
   /** Changes that were asked for and that no write has carried yet. */
   #unwritten: ((entry: InstanceDesc) => InstanceDesc)[] = [];
   #storedTokens: Tokens = Tokens.none;
-  /** The last task of {@link inTurn}. */
+  /** The last task of {@link serialise}. */
   #lastTask: Promise<unknown> = Promise.resolve();
   /** Whether the last write has put the entry in the ring, or withheld it. Undefined before the first. */
   #isInRing: boolean | undefined;
@@ -79,7 +79,7 @@ export class OwnEntry {
     const { identity, config, runtime } = options;
     checkInstance(options);
     this.#options = options;
-    this.#rival = new RivalWatch(options, effectivePeriodMs(config.heartbeatPeriodMs));
+    this.#duplicates = new DuplicateWatch(options, effectivePeriodMs(config.heartbeatPeriodMs));
     this.#entry = InstanceDesc.of({ ...identity, state: 'PENDING' });
     this.generator = options.tokenGenerator ?? randomTokenGenerator(runtime.random);
     this.shutdown = { flush: true, unregister: config.unregisterOnShutdown, clearTokens: false };
@@ -93,12 +93,12 @@ export class OwnEntry {
   }
 
   /** Whether another process with our id has the instance's keys. R-51 */
-  get givesWay(): boolean {
-    return this.#rival.givesWay;
+  get isStandby(): boolean {
+    return this.#duplicates.isStandby;
   }
 
   get isContested(): boolean {
-    return this.#rival.isContested;
+    return this.#duplicates.isContested;
   }
 
   get isInRing(): boolean {
@@ -108,14 +108,14 @@ export class OwnEntry {
   /** Takes an entry with our id that a peer has sent, whether or not the merge accepts it. */
   onReceived(entry: InstanceDesc): void {
     // A seed that restarts registers before it hears that its previous process has left, and that can erase it.
-    const isErased = isEarlierTombstone(entry, this.#entry) && !this.givesWay;
-    if ((this.#rival.receive(entry) || isErased) && this.isInRing)
+    const isErased = isEarlierTombstone(entry, this.#entry) && !this.isStandby;
+    if ((this.#duplicates.receive(entry) || isErased) && this.isInRing)
       this.#heartbeatNow('writing the heartbeat failed');
-    this.#reportRival();
+    this.#reportStandby();
   }
 
   /** Runs tasks one after the other, whether or not they fail. Every write must be part of one. */
-  inTurn<T>(task: () => Promise<T>): Promise<T> {
+  serialise<T>(task: () => Promise<T>): Promise<T> {
     const result = this.#lastTask.then(task);
     this.#lastTask = result.catch(() => {});
     return result;
@@ -141,8 +141,8 @@ export class OwnEntry {
       (ring = RingDesc.empty) => {
         found = ring.get(id);
         written = undefined;
-        this.#rival.see(found);
-        if (kind === 'heartbeat' && !this.#rival.mayHeartbeat) return undefined;
+        this.#duplicates.see(found);
+        if (kind === 'heartbeat' && !this.#duplicates.mayHeartbeat) return undefined;
         const changed = this.#changed(ring, kind, make);
         written = (changed ?? ring).get(id);
         if (!isWithheld) return changed;
@@ -151,8 +151,8 @@ export class OwnEntry {
       },
       options.signal === undefined ? {} : { signal: options.signal },
     );
-    if (written !== undefined) this.#rival.wrote(written, found);
-    this.#reportRival();
+    if (written !== undefined) this.#duplicates.wrote(written, found);
+    this.#reportStandby();
     if (written === undefined) return;
     if (found === undefined) this.#reportAhead(written);
     this.#entry = written;
@@ -232,9 +232,9 @@ export class OwnEntry {
     const { client, key } = this.#options;
     const { id } = this.#entry;
     const known = (await client.get(key))?.get(id);
-    this.#rival.see(known);
-    this.#reportRival();
-    this.#rival.check();
+    this.#duplicates.see(known);
+    this.#reportStandby();
+    this.#duplicates.check();
     if (known !== undefined) return;
     throw new NotReadyError(
       'instance-missing',
@@ -250,7 +250,7 @@ export class OwnEntry {
     const timer = runtime.timers.every(effectivePeriodMs(periodMs), () => {
       if (isBeating) return;
       isBeating = true;
-      void this.#attempt('writing the heartbeat failed', () => this.inTurn(beat)).then(() => {
+      void this.#attempt('writing the heartbeat failed', () => this.serialise(beat)).then(() => {
         isBeating = false;
       });
     });
@@ -269,14 +269,14 @@ export class OwnEntry {
     const signal = this.phases.signalOf('stopped');
     if (options.announce)
       await this.#attempt('the state LEAVING could not be written', () =>
-        this.inTurn(() => this.#announce()),
+        this.serialise(() => this.#announce()),
       );
     if (this.shutdown.flush)
       await this.#attempt('flushing failed', () => runFlush(this.#options, signal));
     // Even a timer of 0 would never fire under a test's fake timers.
     if (options.finalSleepMs > 0)
       await sleep(runtime, options.finalSleepMs, { signal }).catch((_stopped) => {});
-    await this.inTurn(() => this.withdraw());
+    await this.serialise(() => this.withdraw());
     if (this.shutdown.clearTokens) {
       await this.#attempt(
         'the stored tokens could not be deleted',
@@ -303,7 +303,7 @@ export class OwnEntry {
 
   /** The entry of the process that gets the instance back when this one leaves. */
   get #holder(): InstanceDesc | undefined {
-    return this.#options.handsBack ? this.#rival.holder : undefined;
+    return this.#options.handsBack ? this.#duplicates.holder : undefined;
   }
 
   async #announce(): Promise<void> {
@@ -311,17 +311,17 @@ export class OwnEntry {
     this.#unwritten.push(leaving);
     // Writing it would take the keys from another process. If that one goes, a heartbeat carries the change.
     if (this.#holder !== undefined) this.#entry = leaving(this.#entry);
-    else if (!this.#rival.hasEntry) await this.write('change');
+    else if (!this.#duplicates.hasEntry) await this.write('change');
   }
 
   #heartbeatNow(failure: string): void {
-    void this.#attempt(failure, () => this.inTurn(() => this.write('heartbeat')));
+    void this.#attempt(failure, () => this.serialise(() => this.write('heartbeat')));
   }
 
-  #reportRival(): void {
-    if (this.#gaveWay === this.givesWay) return;
-    this.#gaveWay = this.givesWay;
-    this.onRivalChange?.();
+  #reportStandby(): void {
+    if (this.#wasStandby === this.isStandby) return;
+    this.#wasStandby = this.isStandby;
+    this.onStandbyChange?.();
   }
 
   get #isWithheld(): boolean {

@@ -33,7 +33,7 @@ interface WithArrivals {
 }
 
 /** A heartbeat that was too far from our clock. */
-interface OddHeartbeat {
+interface SkewedHeartbeat {
   readonly heartbeatUnixS: number;
   readonly firstSeenUnixMs: number;
 }
@@ -42,14 +42,14 @@ interface OddHeartbeat {
 export class Freshness {
   readonly #options: FreshnessOptions & WithArrivals;
   /** By id of the instance. Nearly always empty. */
-  readonly #odd: ReadonlyMap<string, OddHeartbeat>;
+  readonly #skewed: ReadonlyMap<string, SkewedHeartbeat>;
 
   constructor(
     options: FreshnessOptions & WithArrivals,
-    odd: ReadonlyMap<string, OddHeartbeat> = new Map(),
+    skewed: ReadonlyMap<string, SkewedHeartbeat> = new Map(),
   ) {
     this.#options = options;
-    this.#odd = odd;
+    this.#skewed = skewed;
   }
 
   /**
@@ -68,37 +68,37 @@ export class Freshness {
     const heartbeatTimeoutMs = (arrivals && pace?.timeoutMs(arrivals, instances)) ?? this.timeoutMs;
     const hasSameTimeout = pace === undefined || heartbeatTimeoutMs === this.timeoutMs;
     const options = hasSameTimeout ? this.#options : { ...this.#options, heartbeatTimeoutMs };
-    const isOdd = (instance: InstanceDesc): boolean =>
+    const isSkewed = (instance: InstanceDesc): boolean =>
       this.isAhead(instance, nowUnixMs) || this.#isBehind(instance, nowUnixMs, before);
-    if (hasSameTimeout && this.#odd.size === 0 && !changed.some(isOdd)) return this;
+    if (hasSameTimeout && this.#skewed.size === 0 && !changed.some(isSkewed)) return this;
     // The first heartbeat that we see of an instance can be of any age. With the whole timeout, a newcomer would keep a crashed
     // instance for twice as long as its peers. Half of it lasts until a running one sends the next.
     const ageMs = (id: string): number =>
       arrivals && before.get(id) === undefined
         ? heartbeatTimeoutMs / 2
         : (arrivals?.ageMs(id) ?? 0);
-    const odd = new Map<string, OddHeartbeat>();
+    const skewed = new Map<string, SkewedHeartbeat>();
     for (const instance of instances) {
       const { id, heartbeatUnixS } = instance;
-      const known = this.#odd.get(id);
+      const known = this.#skewed.get(id);
       // If our clock has been stepped back since, a crashed instance would stay healthy for the length of the step.
       const kept = known !== undefined && known.firstSeenUnixMs <= nowUnixMs ? known : undefined;
       if (kept?.heartbeatUnixS === heartbeatUnixS) {
-        odd.set(id, kept);
-      } else if (known?.heartbeatUnixS === heartbeatUnixS || isOdd(instance)) {
+        skewed.set(id, kept);
+      } else if (known?.heartbeatUnixS === heartbeatUnixS || isSkewed(instance)) {
         // However late a heartbeat seems, it counts for as long as the one before.
         const firstSeenUnixMs = Math.max(nowUnixMs - ageMs(id), kept?.firstSeenUnixMs ?? 0);
-        odd.set(id, { heartbeatUnixS, firstSeenUnixMs });
+        skewed.set(id, { heartbeatUnixS, firstSeenUnixMs });
       }
     }
-    return new Freshness(options, odd);
+    return new Freshness(options, skewed);
   }
 
   /** Whether all instances but the changed ones are fresh for as long as before. A step of our clock can redate them. */
   keeps(before: Freshness, changed: readonly InstanceDesc[]): boolean {
     if (!Object.is(this.timeoutMs, before.timeoutMs)) return false;
-    for (const [id, odd] of this.#odd)
-      if (odd !== before.#odd.get(id) && !changed.some((one) => one.id === id)) return false;
+    for (const [id, skewed] of this.#skewed)
+      if (skewed !== before.#skewed.get(id) && !changed.some((one) => one.id === id)) return false;
     return true;
   }
 
@@ -116,7 +116,7 @@ export class Freshness {
 
   /** Whether any heartbeat was too far from our clock when it was first seen. */
   get hasOdd(): boolean {
-    return this.#odd.size > 0;
+    return this.#skewed.size > 0;
   }
 
   /** Whether the heartbeat of the instance is further ahead than it may be. */
@@ -129,8 +129,8 @@ export class Freshness {
   untilUnixMs({ id, heartbeatUnixS }: InstanceDesc): number {
     const { heartbeatTimeoutMs } = this.#options;
     if (heartbeatTimeoutMs === 0) return Number.POSITIVE_INFINITY;
-    const odd = this.#odd.size === 0 ? undefined : this.#odd.get(id);
-    return (odd?.firstSeenUnixMs ?? heartbeatUnixS * 1000) + heartbeatTimeoutMs;
+    const skewed = this.#skewed.size === 0 ? undefined : this.#skewed.get(id);
+    return (skewed?.firstSeenUnixMs ?? heartbeatUnixS * 1000) + heartbeatTimeoutMs;
   }
 
   /** Whether the instance has a new heartbeat that is further behind than it may be. */
