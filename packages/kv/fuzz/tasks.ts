@@ -9,8 +9,10 @@ const handover = {
   isNew: true,
   newcomers: [peer],
   leavers: [peer],
-  questions: [{ ticket: 1, key: 'k', checkpointKey: 'offsets/k', checkpointVersion: 7 }],
-  answers: [{ ticket: 2, isHeld: true, checkpoint: Uint8Array.of(1, 2) }],
+  questions: [
+    { ticket: 1, key: 'k', checkpointKey: 'offsets/k', checkpointVersion: 7, pausedMs: 9 },
+  ],
+  answers: [{ ticket: 2, isHeld: true, checkpoint: Uint8Array.of(1, 2), hasStoodIn: true }],
 };
 
 export const taskSeeds: readonly Uint8Array[] = [

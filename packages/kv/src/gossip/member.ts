@@ -131,6 +131,7 @@ export class KvMember {
       log,
       file: options.valuesFile,
       saveFailures: this.#metrics.valuesSaveFailures,
+      stampWrite: this.sync.tasks.stampWrite,
     });
     this.seeds = new Seeds({ ...options, entries: options.join, defaultPort });
     this.joins = new JoinSchedule({

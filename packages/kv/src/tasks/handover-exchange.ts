@@ -14,6 +14,7 @@ import {
   type Question,
 } from './handover-messages.ts';
 import { type HoldRequest, Holds, type HoldsContext } from './holds.ts';
+import { Pauses, type PausesContext } from './pauses.ts';
 import { RECENT_MS, RecentPeers } from './recent-peers.ts';
 import type { TaskSender } from './sender.ts';
 
@@ -30,10 +31,11 @@ interface Batch {
   readonly answers: Answer[];
 }
 
-/** Connects {@link Holds} with the store and the other members. What one turn has for a member goes in one message. */
-export class HandoverExchange implements HoldsContext {
+/** Connects {@link Holds} and {@link Pauses} with the store and the other members. Each member gets one message a turn. */
+export class HandoverExchange implements HoldsContext, PausesContext {
   readonly runtime: Runtime;
   readonly holds: Holds = new Holds(this);
+  readonly pauses: Pauses = new Pauses(this);
   readonly isJoining: () => boolean;
   readonly isRefused: () => boolean;
   readonly hasNoSeedAddress: () => boolean;
@@ -67,7 +69,10 @@ export class HandoverExchange implements HoldsContext {
     if (questions.length > 0 && (isNew || memberlist.member(from.name) === undefined))
       this.#newcomers.add(from);
     for (const peer of leavers) if (!this.isGone(peer)) this.#noteLeave(peer);
-    for (const question of questions) this.holds.onQuestion(from, question);
+    for (const question of questions) {
+      if (question.pausedMs) this.answer(from, question, false);
+      else this.holds.onQuestion(from, question);
+    }
     const peers = answers.length > 0 ? [...this.peers(), ...this.#present(newcomers)] : [];
     const ip = parseAddress(from.addr)?.host ?? '';
     for (const answer of answers) {
@@ -75,6 +80,7 @@ export class HandoverExchange implements HoldsContext {
       if (checkpoint.length > 0 && !mergeCheckpoint(this.#parts.store, checkpoint, ip))
         this.#log.warn({ member: from.name }, "the store has refused a task's checkpoint");
       this.holds.onAnswer(from, answer, peers);
+      this.pauses.onAnswer(from, answer);
     }
   }
 
@@ -100,11 +106,21 @@ export class HandoverExchange implements HoldsContext {
     return covers(hasEnded ? peerOf(known) : this.#leavers.get(peer.addr), peer);
   }
 
-  ask(to: Peer, ticket: number, { key, checkpointKey }: HoldRequest): void {
+  updatedUnixMs(key: string): number {
+    return checkpointVersion(this.#parts.store, key) - 1;
+  }
+
+  ask(to: Peer, ticket: number, { key, checkpointKey }: HoldRequest, pausedMs = 0): void {
     // Counted from the first question, as a member may have been alone for long.
     this.#isNewUntil = Math.min(this.#isNewUntil, this.runtime.clock.now() + RECENT_MS);
     const version = checkpointVersion(this.#parts.store, checkpointKey);
-    this.#batchFor(to).questions.push({ ticket, key, checkpointKey, checkpointVersion: version });
+    this.#batchFor(to).questions.push({
+      ticket,
+      key,
+      checkpointKey,
+      checkpointVersion: version,
+      pausedMs,
+    });
   }
 
   answer(to: Peer, question: Question, isHeld: boolean): void {
@@ -112,7 +128,9 @@ export class HandoverExchange implements HoldsContext {
     // An observer is no replica, and must not bring back a value that the cluster has dropped. K-65
     const isReplica = observer()?.observes(VALUES_KEY, valuesCodec.id) !== true;
     const checkpoint = (isReplica && !isHeld && newerCheckpoint(store, question)) || NO_BYTES;
-    this.#batchFor(to).answers.push({ ticket: question.ticket, isHeld, checkpoint });
+    const hasStoodIn = this.pauses.hasStoodIn(question);
+    if (!(isHeld || question.pausedMs)) this.pauses.onConsent(question.key);
+    this.#batchFor(to).answers.push({ ticket: question.ticket, isHeld, checkpoint, hasStoodIn });
   }
 
   get #memberlist(): Memberlist {

@@ -6,7 +6,7 @@ import { append, markedWriter, NO_BYTES } from '../sync/messages.ts';
 /** The number of the message's first field, which tells it from other sync messages. */
 export const HANDOVER_FIELD = 14;
 /** An upper bound of what an item takes beside its texts and bytes. */
-const ITEM_BYTES = 28;
+const ITEM_BYTES = 36;
 
 /** A member that the receiver's member list may lack. */
 export interface Peer {
@@ -25,6 +25,8 @@ export interface Question {
   readonly checkpointKey: string;
   /** The timestamp of the asker's checkpoint plus 1, or 0 if it has none. */
   readonly checkpointVersion: number;
+  /** If positive, the asker wants no consent. It asks whether the receiver has started the key's task within this time. */
+  readonly pausedMs?: number;
 }
 
 export interface Answer {
@@ -32,6 +34,8 @@ export interface Answer {
   readonly isHeld: boolean;
   /** An encoded pair with the checkpoint; empty unless the asker's is older. */
   readonly checkpoint: Uint8Array;
+  /** The answer to {@link Question.pausedMs}. Members of 0.7.0 never set it. */
+  readonly hasStoodIn?: boolean;
 }
 
 export interface HandoverMessage {
@@ -118,8 +122,16 @@ function writeItem(writer: ProtobufWriter, item: Question | Answer): void {
   writer.message('key' in item ? 3 : 4, () => {
     writer.int64(1, item.ticket);
     if ('key' in item)
-      writer.text(2, item.key).text(3, item.checkpointKey).int64(4, item.checkpointVersion);
-    else writer.bool(2, item.isHeld).bytes(3, item.checkpoint);
+      writer
+        .text(2, item.key)
+        .text(3, item.checkpointKey)
+        .int64(4, item.checkpointVersion)
+        .int64(5, item.pausedMs ?? 0);
+    else
+      writer
+        .bool(2, item.isHeld)
+        .bytes(3, item.checkpoint)
+        .bool(4, item.hasStoodIn === true);
   });
 }
 
@@ -138,24 +150,26 @@ function readPeer(reader: ProtobufReader): Peer {
 }
 
 function readQuestion(reader: ProtobufReader): Question {
-  let [ticket, key, checkpointKey, checkpointVersion] = [0, '', '', 0];
+  let [ticket, key, checkpointKey, checkpointVersion, pausedMs] = [0, '', '', 0, 0];
   while (reader.next()) {
     if (reader.field === 1) ticket = reader.int64();
     else if (reader.field === 2) key = reader.text();
     else if (reader.field === 3) checkpointKey = reader.text();
     else if (reader.field === 4) checkpointVersion = reader.int64();
+    else if (reader.field === 5) pausedMs = reader.int64();
     else reader.skip();
   }
-  return { ticket, key, checkpointKey, checkpointVersion };
+  return { ticket, key, checkpointKey, checkpointVersion, ...(pausedMs > 0 && { pausedMs }) };
 }
 
 function readAnswer(reader: ProtobufReader): Answer {
-  let [ticket, isHeld, checkpoint] = [0, false, NO_BYTES];
+  let [ticket, isHeld, checkpoint, hasStoodIn] = [0, false, NO_BYTES, false];
   while (reader.next()) {
     if (reader.field === 1) ticket = reader.int64();
     else if (reader.field === 2) isHeld = reader.bool();
     else if (reader.field === 3) checkpoint = reader.bytes();
+    else if (reader.field === 4) hasStoodIn = reader.bool();
     else reader.skip();
   }
-  return { ticket, isHeld, checkpoint };
+  return { ticket, isHeld, checkpoint, ...(hasStoodIn && { hasStoodIn }) };
 }

@@ -22,6 +22,13 @@ export interface HoldRequest {
   readonly isDefaultTimeout?: boolean;
   /** Whether the heartbeat of the member at this `host:port` has expired. */
   readonly hasExpired: (addr: string) => boolean;
+  /** Default: a pause of this process has no effect on the task. */
+  readonly pauses?: {
+    /** The silence after which other members take the key over. */
+    readonly takeoverMs: number;
+    /** Called if another member has run the task during a pause. End the task, and acquire the key again. */
+    readonly onStale: () => void;
+  };
   /** Called when a member first answers that it holds the key. */
   readonly onHeldBy: (member: string) => void;
   readonly onPassedOver: (member: string, reason: PassOverReason) => void;
@@ -115,6 +122,17 @@ export class Holds implements Disposable {
     };
   }
 
+  /** Makes the next run of the key's task ask all members again. */
+  contest(key: string): void {
+    for (const hold of this.#keys.get(key)?.holds ?? []) hold.isUncontested = false;
+  }
+
+  nextTicket(): number {
+    // A random start, or a late answer to the previous process at this address could match.
+    this.#lastTicket = (this.#lastTicket ?? this.#context.runtime.random.int(2 ** 31)) + 1;
+    return this.#lastTicket;
+  }
+
   onQuestion(from: Peer, question: Question): void {
     const held = this.#keys.get(question.key);
     if (held === undefined) {
@@ -197,9 +215,7 @@ export class Holds implements Disposable {
   #begin(wait: Wait, more: readonly Peer[]): void {
     const context = this.#context;
     this.#waits.delete(wait.ticket);
-    // A random start, or a late answer to the previous process at this address could match.
-    this.#lastTicket = (this.#lastTicket ?? context.runtime.random.int(2 ** 31)) + 1;
-    wait.ticket = this.#lastTicket;
+    wait.ticket = this.nextTicket();
     this.#waits.set(wait.ticket, wait);
     wait.asked.clear();
     wait.asked.add(context.self().addr);

@@ -5,6 +5,7 @@ import { understandsSync } from '../sync/protocol.ts';
 import { HandoverExchange, type TaskParts } from './handover-exchange.ts';
 import { HANDOVER_FIELD } from './handover-messages.ts';
 import type { HoldRequest, KeyHold } from './holds.ts';
+import type { Pauses } from './pauses.ts';
 import { REPORT_FIELD, type TaskReport } from './report-messages.ts';
 import { TaskReports } from './reports.ts';
 import { TaskSender } from './sender.ts';
@@ -25,6 +26,7 @@ export interface TaskChannel {
 
 export interface OpenTaskChannel extends TaskChannel, Disposable {
   onLeft(member: Member): void;
+  readonly stampWrite: Pauses['write'];
 }
 
 export function openTaskChannel(
@@ -43,11 +45,13 @@ export function openTaskChannel(
       return self !== undefined && understandsSync(self);
     },
     onLeft: (member) => handover.onLeft(member),
-    hold: (request) => handover.holds.hold(request),
+    hold: (request) => handover.pauses.hold(request),
+    stampWrite: (key, write) => handover.pauses.write(key, write),
     publish: (ring, report) => reports.publish(ring, report),
     list: (member, ring) => reports.list(member, ring),
     [Symbol.dispose]: () => {
       handover.holds[Symbol.dispose]();
+      handover.pauses[Symbol.dispose]();
       reports[Symbol.dispose]();
     },
   };

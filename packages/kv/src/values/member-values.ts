@@ -49,6 +49,7 @@ export interface MemberValuesOptions {
   readonly log: LimitedLog;
   readonly file: ValuesFile | undefined;
   readonly saveFailures: () => Counter;
+  readonly stampWrite: ValuesSource['stampWrite'];
 }
 
 /** The plain values of one member: whether it knows them, and their file. */
@@ -91,6 +92,7 @@ export class MemberValues {
       lifecycle,
       runtime: kv.runtime,
       log,
+      stampWrite: this.#options.stampWrite,
       refused: new Map(),
       waitingFor: () => this.#waitingFor(),
       known: (signal) => this.#known(signal),

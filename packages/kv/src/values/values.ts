@@ -116,6 +116,8 @@ export interface ValuesSource {
   readonly log: LimitedLog;
   /** The timestamp of each key's last value that a schema has refused. */
   readonly refused: Map<string, number>;
+  /** Calls `write` with the timestamp for a new value: the time now, except for the checkpoint of a task after a pause. */
+  readonly stampWrite: (name: string, write: (unixMs: number) => Promise<void>) => Promise<void>;
   waitingFor(): string | undefined;
   /** Resolves when there is nothing to wait for. @throws {KvClosedError} */
   known(signal: AbortSignal | undefined): Promise<void>;
@@ -147,9 +149,9 @@ export class ValuesView<T> implements Values<T> {
     const name = this.#nameOf('set', key);
     const json = this.#checkedJson(name, value);
     const saver = this.#saverFor('set', options);
-    const { deletes, runtime, known } = this.#source;
+    const { deletes, stampWrite, known } = this.#source;
     await known(options?.signal);
-    await this.#put(name, json, after(deletes.get(name), runtime.clock.unixMs()));
+    await stampWrite(name, (unixMs) => this.#put(name, json, after(deletes.get(name), unixMs)));
     await saver?.flush(options?.signal);
   }
 

@@ -1,0 +1,222 @@
+import { BoundedMap, type Runtime, type Timer } from '@ml/runtime';
+import type { Answer, Peer, Question } from './handover-messages.ts';
+import type { HoldRequest, Holds, KeyHold } from './holds.ts';
+
+/** A pause shows as a late tick. Open questions are repeated at each tick. */
+const TICK_MS = 1000;
+const MAX_QUESTIONS = 5;
+/** No member takes a key over this soon after the last tick, so earlier starts and checkpoints are no sign of a stand-in. */
+const MARGIN_MS = 2 * TICK_MS;
+const MAX_STARTS = 10_000;
+
+/** Writes a checkpoint with this timestamp, or just after the stored one if that is later. */
+export type CheckpointWrite = (unixMs: number) => Promise<void>;
+
+export interface PausesContext {
+  readonly runtime: Runtime;
+  readonly holds: Holds;
+  self(): Peer;
+  peers(): readonly Peer[];
+  ask(to: Peer, ticket: number, request: HoldRequest, pausedMs: number): void;
+  /** The timestamp of a plain value; negative if there is none. */
+  updatedUnixMs(key: string): number;
+}
+
+/** A key that this member has acquired. */
+interface Run {
+  readonly request: HoldRequest;
+  /** When its task last started or wrote its checkpoint. */
+  savedUnixMs: number;
+  /** In how many pauses a stand-in has started the task without writing a checkpoint to the store. */
+  takeovers: number;
+  /** Set from a pause until no stand-in has been found, or the task restarts. */
+  check: Check | undefined;
+}
+
+interface Check {
+  readonly ticket: number;
+  readonly pausedUnixMs: number;
+  /** Whether the task has worked for longer since its last checkpoint than a stand-in can have. */
+  readonly isAhead: boolean;
+  /** By address. */
+  readonly unanswered: Map<string, Peer>;
+  questionsLeft: number;
+  isStale: boolean;
+  /** The last write of a task that is ahead. It is repeated after the stand-in's last one, which would undo more work. */
+  rewrite?: CheckpointWrite;
+}
+
+/**
+ * Finds the tasks that are stale after a pause of this process: another member, their stand-in, has run their key meanwhile.
+ * The length of a pause cannot tell, since this member may be alone, or all members may have paused.
+ */
+export class Pauses implements Disposable {
+  readonly #context: PausesContext;
+  readonly #runs = new Set<Run>();
+  readonly #byCheckpoint = new Map<string, Run>();
+  /** The runs with open questions, by ticket. */
+  readonly #asking = new Map<number, Run>();
+  /** When this member last started each key's task. A stand-in may have ended the task before it is asked. */
+  readonly #startedAt = new BoundedMap<string, number>(MAX_STARTS);
+  #ticks: Timer | undefined;
+  /** On the wall clock, because the monotonic one stands still while a machine is suspended. */
+  #awakeUnixMs = 0;
+
+  constructor(context: PausesContext) {
+    this.#context = context;
+  }
+
+  /** As {@link Holds.hold}, and watches for pauses once the key is acquired. */
+  hold(request: HoldRequest): KeyHold {
+    const hold = this.#context.holds.hold(request);
+    const run: Run = { request, savedUnixMs: 0, takeovers: 0, check: undefined };
+    return {
+      waitingFor: () => hold.waitingFor(),
+      acquire: (onAcquired) => hold.acquire(() => this.#start(run, onAcquired)),
+      [Symbol.dispose]: () => {
+        this.#end(run);
+        hold[Symbol.dispose]();
+      },
+    };
+  }
+
+  /** Whether this member has started the key's task during the asker's pause. */
+  hasStoodIn({ key, pausedMs = 0 }: Question): boolean {
+    const startedAt = this.#startedAt.get(key) ?? Number.NEGATIVE_INFINITY;
+    return this.#context.runtime.clock.now() - startedAt < pausedMs;
+  }
+
+  /** Call it when this member lets another one start a key's task. A predecessor is no stand-in. */
+  onConsent(key: string): void {
+    this.#startedAt.delete(key);
+  }
+
+  onAnswer({ addr }: Peer, { ticket, hasStoodIn }: Answer): void {
+    const run = this.#asking.get(ticket);
+    const check = run?.check;
+    if (run === undefined || !check?.unanswered.delete(addr)) return;
+    if (this.#isOvertaken(run, check)) this.#markStale(run, check);
+    else if (hasStoodIn) {
+      run.takeovers += 1;
+      // The task's own work may cause the pauses, and would never end if each restarted it. So the gaps between restarts double.
+      if (Number.isInteger(Math.log2(run.takeovers))) this.#markStale(run, check);
+      else this.#endCheck(run);
+    } else if (check.unanswered.size === 0) this.#endCheck(run);
+  }
+
+  /**
+   * Makes a write of a plain value. A task that wakes can save before any answer arrives. Such a checkpoint is dated to the
+   * start of the pause, so that it loses against a stand-in's on every member.
+   */
+  write(key: string, write: CheckpointWrite): Promise<void> {
+    const nowUnixMs = this.#context.runtime.clock.unixMs();
+    const run = this.#byCheckpoint.get(key);
+    if (run === undefined) return write(nowUnixMs);
+    this.#noticePause();
+    run.savedUnixMs = nowUnixMs;
+    const { check } = run;
+    if (check === undefined) return write(nowUnixMs);
+    const isOvertaken = this.#isOvertaken(run, check);
+    if (check.isAhead) check.rewrite = write;
+    if (isOvertaken) this.#markStale(run, check);
+    return isOvertaken && !check.isAhead ? Promise.resolve() : write(check.pausedUnixMs);
+  }
+
+  [Symbol.dispose](): void {
+    for (const run of this.#runs) this.#end(run);
+  }
+
+  #start(run: Run, onAcquired: () => void): void {
+    const { clock, timers, log } = this.#context.runtime;
+    const { key, checkpointKey } = run.request;
+    this.#noticePause();
+    this.#ticks ??= timers.every(TICK_MS, () => this.#tick());
+    this.#runs.add(run);
+    if (checkpointKey !== '') this.#byCheckpoint.set(checkpointKey, run);
+    this.#startedAt.set(key, clock.now());
+    run.savedUnixMs = clock.unixMs();
+    const { isStale, rewrite } = run.check ?? {};
+    if (isStale) this.#endCheck(run);
+    if (isStale && rewrite !== undefined) {
+      void rewrite(clock.unixMs())
+        .catch((err: unknown) =>
+          log.warn({ key: checkpointKey, err }, 'writing a checkpoint failed'),
+        )
+        .then(onAcquired);
+    } else onAcquired();
+  }
+
+  #end(run: Run): void {
+    const { checkpointKey } = run.request;
+    this.#endCheck(run);
+    this.#runs.delete(run);
+    if (this.#byCheckpoint.get(checkpointKey) === run) this.#byCheckpoint.delete(checkpointKey);
+    if (this.#runs.size > 0) return;
+    this.#ticks?.[Symbol.dispose]();
+    this.#ticks = undefined;
+  }
+
+  #tick(): void {
+    if (!this.#noticePause()) for (const run of this.#asking.values()) this.#ask(run);
+  }
+
+  /** Returns whether there has been a pause since the last call, and checks the runs for which it was long enough. */
+  #noticePause(): boolean {
+    const context = this.#context;
+    const pausedUnixMs = this.#awakeUnixMs;
+    this.#awakeUnixMs = context.runtime.clock.unixMs();
+    const pausedMs = this.#awakeUnixMs - pausedUnixMs;
+    if (pausedMs <= MARGIN_MS) return false;
+    const { addr } = context.self();
+    const others = context.peers().filter((peer) => peer.addr !== addr);
+    for (const run of this.#runs) {
+      const takeoverMs = run.request.pauses?.takeoverMs ?? Number.POSITIVE_INFINITY;
+      // The last heartbeat that the others have can be half a timeout old when a pause begins.
+      if (pausedMs >= takeoverMs / 2 && !run.check?.isStale) {
+        this.#endCheck(run);
+        run.check = {
+          ticket: context.holds.nextTicket(),
+          pausedUnixMs,
+          isAhead: pausedUnixMs - run.savedUnixMs > pausedMs - takeoverMs,
+          unanswered: new Map(others.map((peer) => [peer.addr, peer])),
+          questionsLeft: MAX_QUESTIONS,
+          isStale: false,
+        };
+        this.#asking.set(run.check.ticket, run);
+      }
+      this.#ask(run);
+    }
+    return true;
+  }
+
+  #ask(run: Run): void {
+    const { check, request } = run;
+    if (check === undefined || check.isStale) return;
+    check.questionsLeft -= 1;
+    const pausedMs = Math.ceil(this.#awakeUnixMs - check.pausedUnixMs - MARGIN_MS);
+    if (check.questionsLeft < 0 || check.unanswered.size === 0 || pausedMs <= 0)
+      this.#endCheck(run);
+    else
+      for (const peer of check.unanswered.values())
+        this.#context.ask(peer, check.ticket, request, pausedMs);
+  }
+
+  /** Whether another member has written the checkpoint since the pause began. A time in the future comes from a wrong clock. */
+  #isOvertaken({ request }: Run, { pausedUnixMs }: Check): boolean {
+    const unixMs = this.#context.updatedUnixMs(request.checkpointKey) - MARGIN_MS;
+    return unixMs > pausedUnixMs && unixMs <= this.#context.runtime.clock.unixMs();
+  }
+
+  #markStale({ request }: Run, check: Check): void {
+    if (check.isStale) return;
+    check.isStale = true;
+    this.#asking.delete(check.ticket);
+    this.#context.holds.contest(request.key);
+    request.pauses?.onStale();
+  }
+
+  #endCheck(run: Run): void {
+    if (run.check !== undefined) this.#asking.delete(run.check.ticket);
+    run.check = undefined;
+  }
+}
