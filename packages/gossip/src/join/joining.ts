@@ -1,4 +1,5 @@
 import type { Address, Transport } from '@ml/transport';
+import type { Member } from '../events.ts';
 import type { JoinState } from './state.ts';
 
 /** Who is at an address. `foreign`: a program that hangs up, such as a member of another cluster. */
@@ -11,6 +12,28 @@ export interface JoiningMember extends Pick<Transport, 'explainRefusal'> {
   identify(to: Address, timeoutMs: number): Promise<Occupant>;
   /** The other member that keeps answering at `address`. */
   addressHolder(): string | undefined;
+}
+
+/** The ways in which a joining member can talk to one seed. Each rejects if the seed does not answer. */
+export interface SeedExchanges {
+  /** Exchanges full states. */
+  pushPull(): Promise<void>;
+  /** Sends this member's own record and a request for `Delegate.answerReconcile`. Resolves to the answer. */
+  greet(request: Uint8Array): Promise<Uint8Array>;
+  /** Exchanges the members, and the data that differs. */
+  reconcile(seed: Member): Promise<void>;
+}
+
+/** What the answer to a join shows of its sender. */
+export interface JoinAnswer {
+  /** The address that was dialled. */
+  readonly from: Address;
+  /** The sender's name, if the answer gives it and the sender has not left. */
+  readonly liveSender: string | undefined;
+  /** See {@link Joining}. False for this member's own answer. */
+  readonly isComplete: boolean;
+  /** The names of the other members that the sender takes for alive. */
+  readonly alive: readonly string[];
 }
 
 /**
@@ -31,6 +54,10 @@ export interface Joining {
   onCut?(address: Address): void;
   /** A member at this IP has opened a stream with another label. */
   onOtherLabel?(ip: string): void;
+  /** Chooses the exchanges of a join that was given this signal. Default: full states. */
+  join?(to: Address, exchanges: SeedExchanges, signal: AbortSignal | undefined): Promise<void>;
+  /** Called before the answer is merged. */
+  onAnswer?(answer: JoinAnswer): void;
   onCompleteAnswer(): void;
   /** The full state of another member has been merged. */
   onState(): void;

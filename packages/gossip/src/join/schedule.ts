@@ -2,8 +2,9 @@ import { abortReason, Deferred, onAbort, sleep } from '@ml/runtime';
 import { type Address, formatAddress } from '@ml/transport';
 import { isAlone, isDefaultPort } from './alone.ts';
 import { FastJoinError } from './errors.ts';
+import { FirstJoin, type FirstJoinOptions } from './first-join.ts';
 import { Joiner, type JoinFailure, SLOW_SEED_MS } from './joiner.ts';
-import type { Joining, JoiningMember, Occupant } from './joining.ts';
+import type { JoinAnswer, Joining, JoiningMember, Occupant, SeedExchanges } from './joining.ts';
 import { RefusingSeeds } from './refusing-seeds.ts';
 import { Rejoiner, type RejoinOptions } from './rejoiner.ts';
 import { REDIAL_MS } from './sole-seed.ts';
@@ -21,7 +22,7 @@ const ALONE_POLL_MS = 1000;
 const SOLE_SEED_WAIT_MS = 1.5 * REDIAL_MS;
 
 /** Options of {@link JoinSchedule}. `MemberlistKvSettings` describes those that programs set. */
-export interface JoinScheduleOptions extends RejoinOptions {
+export interface JoinScheduleOptions extends RejoinOptions, FirstJoinOptions {
   /** This member's address, if no other member can reach it there. */
   readonly unreachableAt?: () => string | undefined;
   /** See {@link isAlone}. Default false. */
@@ -37,12 +38,13 @@ export interface JoinScheduleOptions extends RejoinOptions {
 /**
  * When a member joins others:
  * 1. {@link atStart}: it contacts a few members, to start with their data.
- * 2. {@link inBackground}: it contacts all members, repeatedly until somebody answers.
+ * 2. {@link inBackground}: it contacts all members, repeatedly until somebody answers. In both steps, {@link FirstJoin} limits the full states.
  * 3. After that, the {@link Rejoiner} takes over.
  */
 export class JoinSchedule implements Joining {
   readonly #options: JoinScheduleOptions;
   readonly #joiner: Joiner;
+  readonly #firstJoin: FirstJoin;
   readonly #rejoiner: Rejoiner;
   /** Those of `join`, which `rejoinSeeds` replace later. */
   readonly #entries: readonly string[];
@@ -70,6 +72,7 @@ export class JoinSchedule implements Joining {
       peerStates: () => this.#peerStates,
       ...options,
     });
+    this.#firstJoin = new FirstJoin(options);
     this.#rejoiner = new Rejoiner(options, this.#joiner, {
       address: () => this.#member?.address,
       lacksState: () =>
@@ -157,6 +160,22 @@ export class JoinSchedule implements Joining {
 
   onLost(address: Address): void {
     this.#rejoiner.onLost(address);
+  }
+
+  /** Whether the next state of another member is the first one that this member's join brings. */
+  get awaitsFirstState(): boolean {
+    return this.#progress.type === 'pending' && this.#peerStates === 0;
+  }
+
+  join(to: Address, exchanges: SeedExchanges, signal: AbortSignal | undefined): Promise<void> {
+    // A join with another signal is the program's own, which has asked for full states.
+    const isFirstJoin = this.#progress.type === 'pending' && signal === this.#options.signal;
+    return isFirstJoin ? this.#firstJoin.join(to, exchanges) : exchanges.pushPull();
+  }
+
+  onAnswer(answer: JoinAnswer): void {
+    this.#firstJoin.onAnswer(answer);
+    if (answer.liveSender !== undefined) this.#rejoiner.onLiveAnswer(answer.from);
   }
 
   onCompleteAnswer(): void {

@@ -15,7 +15,7 @@ import type { Delegate } from '../delegate.ts';
 import { ExchangeError, MergeRefusedError, RemoteRefusalError } from '../errors.ts';
 import type { Member } from '../events.ts';
 import { isCut } from '../join/busy-seeds.ts';
-import type { Joining, Occupant } from '../join/joining.ts';
+import type { Joining, Occupant, SeedExchanges } from '../join/joining.ts';
 import type { GossipMetrics } from '../metrics.ts';
 import { type GossipConfig, wireLimitsOf } from '../settings/config.ts';
 import { type CompressionBackoff, compressIfShorter } from '../wire/compress.ts';
@@ -23,12 +23,13 @@ import { type Keyring, sealStreamMessage } from '../wire/encryption.ts';
 import {
   encodeStreamMessage,
   labelHeader,
+  NODE_STATE,
   type Ping,
   type PushPull,
   StreamDecoder,
   type StreamMessage,
 } from '../wire/index.ts';
-import { OwnRequests, senderOf } from './own-requests.ts';
+import { OwnRequests, senderOf, unmarked } from './own-requests.ts';
 import { readMessage, withStreamTimeout } from './stream-io.ts';
 
 /** Members that want TLS, another label or the other network close the stream without an answer. */
@@ -100,11 +101,14 @@ export class Exchanges {
       signal,
       timeoutMs,
       isPullOnly,
+      isGreeting,
       mustPush,
       userState,
     }: Limits & {
       readonly join: boolean;
       readonly isPullOnly?: boolean;
+      /** Sends no record but this member's own. */
+      readonly isGreeting?: boolean;
       /** Called once the stream is open. If it returns true, that overrides `isPullOnly`. */
       readonly mustPush?: () => boolean;
       /** Sent in place of the application's full state. */
@@ -126,7 +130,8 @@ export class Exchanges {
         isPullOnly && !mustPush?.()
           ? { ...PULL, ...(userState && { userState }) }
           : turn((now) => core.localState(now, join, userState));
-      const state = proxied ? withAppended(own, proxied) : own;
+      const whole = proxied ? withAppended(own, proxied) : own;
+      const state = isGreeting ? withOnly(whole, core.self.name) : whole;
       using _request = this.ownRequests.add(state);
       const answer = await this.#ask(stream, state, peer);
       metrics.pushPullSeconds.observe((runtime.clock.now() - startedAt) / 1000);
@@ -136,14 +141,15 @@ export class Exchanges {
           `${peer} answered a push/pull with a message of type ${answer.type}`,
         );
       }
-      // Our own state says nothing of the cluster's, even if gossip has told us of a peer.
       const sender = senderOf(answer);
+      if (join) this.#reportAnswer(to, answer, sender);
+      // Our own state says nothing of the cluster's, even if gossip has told us of a peer.
       if (sender === core.self.name) {
         turn((now) => core.handleOwnAnswer(now, to));
         return answer.userState;
       }
       const refusal = turn((now) =>
-        core.handlePushPull(now, answer, { join, from: to, isAnswer: true, sender }),
+        core.handlePushPull(now, unmarked(answer), { join, from: to, isAnswer: true, sender }),
       );
       if (refusal !== undefined) {
         throw new MergeRefusedError(`the state of ${peer} was not merged: ${refusal.text}`);
@@ -154,12 +160,19 @@ export class Exchanges {
     });
   }
 
-  /** The push/pull of a join. @throws as {@link pushPull} */
+  /** Joins the member at one address. @throws as {@link pushPull} */
   async join(to: Address, limits: Limits): Promise<void> {
+    const { joining } = this.#context;
+    const exchanges: SeedExchanges = {
+      pushPull: async () => void (await this.pushPull(to, { join: true, ...limits })),
+      greet: (userState) =>
+        this.pushPull(to, { join: false, isGreeting: true, userState, ...limits }),
+      reconcile: (seed) => this.reconcile(seed),
+    };
     try {
-      await this.pushPull(to, { join: true, ...limits });
+      await (joining?.join?.(to, exchanges, limits.signal) ?? exchanges.pushPull());
     } catch (error) {
-      if (isCut(error)) this.#context.joining?.onCut?.(to);
+      if (isCut(error)) joining?.onCut?.(to);
       throw error;
     }
   }
@@ -222,6 +235,22 @@ export class Exchanges {
       runtime.log.debug({ to: peer, err }, 'a stream ping was not answered');
       return false;
     }
+  }
+
+  #reportAnswer(from: Address, { join, records }: PushPull, sender: string | undefined): void {
+    const { core, joining } = this.#context;
+    const self = core.self.name;
+    const alive = new Set(
+      records.filter(({ state }) => state === NODE_STATE.alive).map(({ name }) => name),
+    );
+    const liveSender = sender !== undefined && alive.has(sender) ? sender : undefined;
+    alive.delete(self);
+    joining?.onAnswer?.({
+      from,
+      liveSender,
+      isComplete: join && sender !== self,
+      alive: [...alive],
+    });
   }
 
   /** Sends a message and reads the answer. */
@@ -332,6 +361,10 @@ function firstOf(
       for (const link of links) link[Symbol.dispose]();
     },
   };
+}
+
+function withOnly(state: PushPull, member: string): PushPull {
+  return { ...state, records: state.records.filter(({ name }) => name === member) };
 }
 
 export function withAppended(state: PushPull, more: Uint8Array): PushPull {

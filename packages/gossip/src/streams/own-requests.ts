@@ -36,3 +36,10 @@ export function senderOf({ records }: PushPull): string | undefined {
   const last = records.at(-1)?.name;
   return records.findIndex(({ name }) => name === last) < records.length - 1 ? last : undefined;
 }
+
+/** The answer without its mark, so that a merge delegate sees each member once. */
+export function unmarked(answer: PushPull): PushPull {
+  return senderOf(answer) === undefined
+    ? answer
+    : { ...answer, records: answer.records.slice(0, -1) };
+}

@@ -124,13 +124,17 @@ export class StreamServer {
       // Two proxies that proxied each other's pulls would never stop.
       const proxying = records.length > 0 && !reply ? delegate?.proxiedState?.(join) : undefined;
       const proxied = proxying && (await proxying);
+      // A newcomer that greets with its own record has the members already.
       const state =
-        reply && records.length === 0
-          ? { ...request, userState: reply }
+        reply && records.length <= 1
+          ? { ...request, records: [], userState: reply }
           : this.#work(stream, (now) => core.localState(now, join, reply));
+      // A member that joins again may be dialling a forwarded address, and needs to know who is behind it.
+      const isRejoin =
+        join && config.newsAtOnce && records.some(({ name }) => name === core.self.name);
       // A member that advertises our address pulls from it, to learn who answers there. G-90
       const marked =
-        mayBeOwn || (records.length === 0 && core.sharesAddress)
+        mayBeOwn || isRejoin || (records.length === 0 && core.sharesAddress)
           ? markSender(state, core.self.name)
           : state;
       // Go and earlier releases ignore this flag of an answer. G-79

@@ -115,7 +115,7 @@ function toJsonItem(item: LwwItem<unknown>): string {
   return writtenOf(item)?.isVerbatim === true ? `{"v":${json},${time}}` : `{${time},"v":${json}}`;
 }
 
-/** The items that are well-formed. Values that `known` holds already are left out, as in most push/pulls nearly all are. */
+/** The items that are well-formed. Those that `known` holds already are left out, as in most push/pulls nearly all are. */
 function fromJson(
   json: JsonObject,
   schema: ValueSchema<unknown>,
@@ -150,7 +150,10 @@ function itemOf(
   if (fields.length !== 2 || !isTime(t) || (v === undefined && d !== true)) {
     throw new TypeError('the item is neither {"t": …, "v": …} nor {"t": …, "d": true}');
   }
-  if (v === undefined) return { type: 'tombstone', updatedUnixMs: t };
+  if (v === undefined) {
+    const isKnown = known?.type === 'tombstone' && known.updatedUnixMs === t;
+    return isKnown ? known : { type: 'tombstone', updatedUnixMs: t };
+  }
   const json = JSON.stringify(v);
   const isVerbatim = fields[0] === 'v';
   const held = known && writtenOf(known);

@@ -9,6 +9,7 @@ import { MAX_KEY_BYTES } from '../store/key.ts';
 import { OpaquePairs } from '../store/opaque-pairs.ts';
 import type { KvStore, ReceivedPair } from '../store/store.ts';
 import { DIRECT_PAIR_FIELD, decodeDirectPair, isSyncMessage } from '../sync/messages.ts';
+import { KnownSeeds } from './known-seeds.ts';
 import { type LateCodecs, RING_CODEC_ID } from './late-codecs.ts';
 import { MergeQueue, type MergeQueueOptions } from './merge-queue.ts';
 import type { Observer } from './observer.ts';
@@ -31,6 +32,8 @@ export interface KvDelegateOptions extends MergeQueueOptions {
   readonly tombstoneTimeoutMs: number;
   readonly lateCodecs?: LateCodecs;
   readonly isStarting: () => boolean;
+  /** Whether the next full state is a newcomer's first copy of the store. Default: none is. */
+  readonly awaitsFirstCopy?: () => boolean;
   readonly observer: () => Observer | undefined;
 }
 
@@ -43,6 +46,7 @@ type Carrier = 'gossip' | 'direct' | 'state' | 'join';
  */
 export class KvDelegate implements Delegate, Disposable {
   readonly toleratesLoss: boolean = true;
+  readonly knownSeeds: KnownSeeds;
   readonly #options: KvDelegateOptions;
   readonly #log: LimitedLog;
   /** A member of a newer version can send values of an unknown codec for days. K-24 */
@@ -50,10 +54,12 @@ export class KvDelegate implements Delegate, Disposable {
   readonly #opaque: OpaquePairs | undefined;
   readonly #queue: MergeQueue;
   readonly #recent: RecentMessages;
+  #isInFirstCopy: boolean = false;
   #closed: boolean = false;
 
   constructor(options: KvDelegateOptions) {
     this.#options = options;
+    this.knownSeeds = new KnownSeeds(options);
     this.#log = new LimitedLog(options.runtime, { intervalMs: MINUTE_MS });
     this.#queue = new MergeQueue(options);
     this.#recent = new RecentMessages(options.runtime.clock);
@@ -68,6 +74,11 @@ export class KvDelegate implements Delegate, Disposable {
   /** Whether parts of a full state are still to be merged. */
   get isMergingState(): boolean {
     return this.#queue.isMergingState;
+  }
+
+  /** Whether the pair that is being merged is part of a newcomer's first copy, which is news to no other member. */
+  get isInFirstCopy(): boolean {
+    return this.#isInFirstCopy;
   }
 
   /** A store needs no metadata of members, but the program can have some. K-60 */
@@ -144,7 +155,16 @@ export class KvDelegate implements Delegate, Disposable {
     const { pairs, problem } = this.#split(state);
     const ip = ipOf(from);
     const carrier = isJoin ? 'join' : 'state';
-    const mergePair = (bytes: Uint8Array): void => this.#mergePair(bytes, carrier, from);
+    const isFirstCopy = isJoin && this.#options.awaitsFirstCopy?.() === true;
+    const mergePair = (bytes: Uint8Array): void => {
+      this.#isInFirstCopy = isFirstCopy;
+      try {
+        this.#mergePair(bytes, carrier, from);
+      } finally {
+        this.#isInFirstCopy = false;
+      }
+    };
+    this.knownSeeds.onState();
     this.#queue.addState(
       pairs.map((bytes) => ({ bytes, ip, key: undefined, run: () => mergePair(bytes) })),
       state,
@@ -232,6 +252,7 @@ export class KvDelegate implements Delegate, Disposable {
     }
     const reason = this.#faultOf(pair);
     if (reason === undefined) return { pair, bytes, via, isDirect, from, ip: ipOf(from) };
+    if (reason === 'unknown_codec' && carrier === 'join') this.knownSeeds.onUnread(pair);
     if (reason === 'unknown_codec') this.#keepOpaque(pair, bytes, carrier);
     if (reason === 'unknown_codec' && pair.codec === RING_CODEC_ID) {
       const merge = (copy: Uint8Array): void => this.#mergePair(copy, carrier, from);

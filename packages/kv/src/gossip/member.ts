@@ -113,6 +113,7 @@ export class KvMember {
       hasNoSeedAddress: () => this.seeds.hasNoAddress,
     });
     this.#timers.push(this.sync);
+    const joinsAsDskit = !options.syncMessages || announcingSync(options.gossip) === options.gossip;
     this.#delegate = new KvDelegate({
       ...options,
       sync: this.sync,
@@ -121,6 +122,7 @@ export class KvMember {
       metrics: this.#metrics,
       isStarting: () => this.lifecycle.state.type === 'starting',
       observer: () => this.#observer,
+      awaitsFirstCopy: () => !joinsAsDskit && this.joins.awaitsFirstState,
       onWork: (ip, ms) => this.#memberlist?.countWork(ip, ms),
       onBurstEnd: (ip) => void this.#pullFrom(ip),
     });
@@ -149,6 +151,9 @@ export class KvMember {
         options.startAfterFirstAnswer && !options.abortIfFastJoinFails
           ? ATTEMPT_LIMIT_MS
           : undefined,
+      joinKnownSeed: joinsAsDskit
+        ? undefined
+        : (...args) => this.#delegate.knownSeeds.join(...args),
       refusalWaitMs: refusalWaitMsOf(options),
       stoppedError: () => this.lifecycle.closedError(),
       onRejoined: (addresses, reached) => this.#onEvent({ type: 'rejoined', addresses, reached }),
@@ -280,7 +285,8 @@ export class KvMember {
       onRemoval: (key, codecId, resend) => this.#observer?.repeat(key, codecId, resend),
       mayRelay: (key, codecId) => this.#observer?.mayRelay(key, codecId) ?? true,
       onReceived: (key, value) => this.dependents.onReceived(key, value),
-      isCarried: (publication) => this.sync.vectors.carry(publication),
+      isCarried: (publication) =>
+        this.sync.vectors.carry(publication) || this.#delegate.isInFirstCopy,
       onDeleted: (key, isOwn) => {
         const by = isOwn ? this.name : undefined;
         this.journal.add(deletionEntry(key, by, runtime.clock.unixMs()));

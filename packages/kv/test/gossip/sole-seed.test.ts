@@ -4,19 +4,23 @@ import { expect, test, vi } from 'vitest';
 import { createMemberlistKv } from '../../src/index.ts';
 
 const PORT = 9000;
+/** Leads to the first member. */
+const FORWARDED = { host: '10.0.0.99', port: PORT };
+const BY_FORWARDER = { join: [`${FORWARDED.host}:${PORT}`] };
 
 /** Stores on one host, without persistent connections. All join the first. */
 async function fleet(size, host = '127.0.0.1', options = {}) {
   const runtime = new VirtualRuntime({ seed: size });
   const network = new SimNetwork({ runtime, mode: 'tcp', link: { latencyMs: [0.5, 2] } });
-  const seen = { dials: 0, streams: 0 };
+  const seen = { dials: 0, streams: 0, forwarded: 0 };
   const start = (at) => {
     const transport = network.transport({ host, port: PORT + at });
     const dial = transport.dial.bind(transport);
     transport.dial = async (to, limits) => {
       const count = Number(at > 0 && to.port === PORT);
       seen.dials += count;
-      const stream = await dial(to, limits);
+      const stream = await dial(to.host === FORWARDED.host ? { host, port: PORT } : to, limits);
+      seen.forwarded += Number(to.host === FORWARDED.host);
       seen.streams += count;
       return stream;
     };
@@ -41,7 +45,7 @@ async function fleet(size, host = '127.0.0.1', options = {}) {
   if (size > 1)
     await runtime.settle(all[1].values().set('flag', true)).then(() => runtime.runFor(2000));
   const during = async (ms) => {
-    Object.assign(seen, { dials: 0, streams: 0 });
+    Object.assign(seen, { dials: 0, streams: 0, forwarded: 0 });
     await runtime.runFor(ms);
     return { ...seen };
   };
@@ -127,4 +131,18 @@ test('a member reports that it has found its seed again, as after a periodic rej
   await runtime.runFor(5000);
   expect(info.mock.calls.filter(([fields]) => fields.event === 'rejoined')).toHaveLength(1);
   expect(all[1].journal.entries().filter(({ kind }) => kind === 'rejoined')).toHaveLength(1);
+});
+
+test('the dialling of a forwarded address ends when another live member answers there', async () => {
+  const { all, during } = await fleet(5, '10.0.0.1', BY_FORWARDER);
+  void all[4].shutdown();
+  expect((await during(12_000)).forwarded).toBe(3);
+});
+
+test("the leaver's own answer at a forwarded address does not end the dialling", async () => {
+  const { runtime, seed, start, read } = await fleet(2, '10.0.0.1', BY_FORWARDER);
+  await runtime.settle(seed.leave());
+  await runtime.runFor(1500);
+  await runtime.settle(seed.close());
+  expect(await read(await start(0))).toBe(true);
 });

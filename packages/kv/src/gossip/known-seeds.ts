@@ -1,0 +1,100 @@
+import type { Member } from '@ml/gossip';
+import type { SeedExchanges } from '@ml/gossip/join';
+import { BoundedMap } from '@ml/runtime';
+import type { KeyValuePair } from '../codecs/key-value-pair.ts';
+import { MAX_KEY_BYTES } from '../store/key.ts';
+import type { KvStore } from '../store/store.ts';
+import { Digests, rootOf } from '../sync/digests.ts';
+import {
+  type DigestMessage,
+  decodeDigestMessage,
+  encodeDigestMessage,
+  isSyncMessage,
+} from '../sync/messages.ts';
+import { understandsDigests } from '../sync/protocol.ts';
+
+/** How many seeds may repair the values of one codec. While writes are in flight, every seed differs from the newcomer. */
+const MAX_REPAIRS = 2;
+const MAX_UNREAD_KEYS = 1000;
+/** Shares no codec with the seed, which therefore answers with one digest for each codec, and not for each key. */
+const SUMMARY_REQUEST = encodeDigestMessage({ root: 0n, codecs: new Map([['', 0n]]) });
+
+interface KnownSeedsOptions {
+  readonly store: KvStore;
+  readonly handOverUnknownCodecs: boolean;
+  readonly isStarting: () => boolean;
+}
+
+/**
+ * Joins the seeds that a newcomer knows as members, once it has a few full states. Those can all be incomplete, because their
+ * senders may lack a codec. So the newcomer asks each further seed for its digests, and copies only what they show to be missing.
+ * Go members and observers give no digests, and get full states. K-37
+ */
+export class KnownSeeds {
+  readonly #options: KnownSeedsOptions;
+  readonly #digests: Digests;
+  /** The codec of each key that a full state has brought, but that this member cannot read. */
+  readonly #unread = new BoundedMap<string, string>(MAX_UNREAD_KEYS);
+  readonly #repairs = new Map<string, number>();
+  /** The codecs of the values that the newcomer had before its first copy, as from a file. No gossip has spread those. */
+  #ownCodecs: ReadonlySet<string> | undefined;
+  /** Whether it has asked a seed that keeps the values of unknown codecs, which no digest shows. K-24 */
+  #hasOpaquePairs: boolean;
+
+  constructor(options: KnownSeedsOptions) {
+    this.#options = options;
+    this.#digests = new Digests(options.store);
+    // Such a member usually joins others like it, whose full states have those values.
+    this.#hasOpaquePairs = options.handOverUnknownCodecs;
+  }
+
+  /** Call it before a full state is merged. */
+  onState(): void {
+    const { codecs } = this.#options.store;
+    this.#ownCodecs ??= new Set(this.#storedCodecs().filter((id) => !codecs.get(id).heartbeats));
+  }
+
+  onUnread({ key, codec }: KeyValuePair): void {
+    if (codec.length <= MAX_KEY_BYTES) this.#unread.set(key, codec);
+  }
+
+  /** @throws what the exchanges throw */
+  async join(seed: Member, exchanges: SeedExchanges): Promise<void> {
+    const answer = understandsDigests(seed) ? await exchanges.greet(SUMMARY_REQUEST) : undefined;
+    const summary = answer && isSyncMessage(answer) ? decodeDigestMessage(answer) : undefined;
+    if (summary === undefined || this.#lacksPartOf(summary)) {
+      await exchanges.pushPull();
+      this.#hasOpaquePairs ||= summary?.codecs.size === 0;
+      return;
+    }
+    // A write in flight must not delay the start. The background join comes to this seed again.
+    const differing = this.#options.isStarting() ? [] : this.#codecsToRepair(summary);
+    for (const id of differing) this.#repairs.set(id, (this.#repairs.get(id) ?? 0) + 1);
+    if (differing.length > 0) await exchanges.reconcile(seed);
+  }
+
+  /** Whether the seed has a ring, a key or the values of a codec that no full state has brought yet. */
+  #lacksPartOf({ codecs, digests, vectors }: DigestMessage): boolean {
+    if (codecs.size === 0 && !this.#hasOpaquePairs) return true;
+    const seen = new Set([...this.#storedCodecs(), ...new Map(this.#unread).values()]);
+    const keys = [...digests.keys(), ...vectors.map(({ key }) => key)];
+    return (
+      [...codecs].some(([id, digest]) => digest !== 0n && !seen.has(id)) ||
+      keys.some((key) => this.#options.store.get(key) === undefined && !this.#unread.has(key))
+    );
+  }
+
+  #codecsToRepair({ codecs, root }: DigestMessage): readonly string[] {
+    const ours = this.#digests.byCodec();
+    // A seed that keeps unknown codecs names none, so any of ours may be the one that differs.
+    const differs = (id: string): boolean =>
+      codecs.size === 0 ? root !== rootOf(ours) : codecs.has(id) && codecs.get(id) !== ours.get(id);
+    const mayRepair = (id: string): boolean =>
+      this.#ownCodecs?.has(id) === true || (this.#repairs.get(id) ?? 0) < MAX_REPAIRS;
+    return [...ours.keys()].filter((id) => differs(id) && mayRepair(id));
+  }
+
+  #storedCodecs(): readonly string[] {
+    return Array.from(this.#options.store.entries(), ([_key, { codecId }]) => codecId);
+  }
+}

@@ -1,0 +1,155 @@
+import { expect, test } from 'vitest';
+import { jsonLww } from '../../src/index.ts';
+import { mapCodec, put, seen, TestCluster } from '../support/cluster.ts';
+import { memoryFile } from '../support/memory-file.ts';
+
+const STORE_BYTES = 100_000;
+/** No scheduled push/pull may make up for what a join has missed. */
+const GOSSIP = { pushPullIntervalMs: 0, compression: false };
+const BY_DNS = { join: ['dns+seeds:7946'] };
+const SEEDS = [1, 2, 3, 4];
+
+const optionsOf = (more = {}) => ({ more: { ...more, gossip: { ...GOSSIP, ...more.gossip } } });
+const keysOf = async ({ kv }) => (await kv.values().list()).map(({ key }) => key).sort();
+
+/** Starts a member for each of the options. All join the first. */
+async function group(cluster, all) {
+  const nodes = [];
+  for (const more of all) {
+    const join = nodes.slice(0, 1).map(({ ip }) => ip);
+    nodes.push(await cluster.start(optionsOf({ join, ...more })));
+  }
+  await cluster.runtime.runFor(3000);
+  return nodes;
+}
+
+/** Starts members at the same instant, while DNS lists everybody. */
+async function add(cluster, ...all) {
+  const nodes = all.map((more) => cluster.prepare(optionsOf({ ...BY_DNS, ...more })));
+  cluster.setSeeds(...cluster.nodes.map(({ ip }) => ip));
+  await cluster.settle(Promise.all(nodes.map(({ kv }) => kv.start())));
+  return nodes;
+}
+
+/** How many copies of the store one join sends, on streams and in packets. */
+async function copiesOfJoin(size, { newcomer = {}, all = {}, isWriting = false } = {}) {
+  const cluster = new TestCluster();
+  const [first] = await group(cluster, Array(size).fill(all));
+  await put(cluster, first, 'big', 'text', 'x'.repeat(STORE_BYTES));
+  await cluster.runtime.runFor(10_000);
+  const write = () => isWriting && put(cluster, first, 'big', 'now', cluster.runtime.now);
+  using _writer = cluster.runtime.timers.every(5, write);
+  const before = { ...cluster.network.totalTraffic() };
+  const [node] = await add(cluster, { ...all, ...newcomer });
+  expect(seen(node, 'big', 'text')).toHaveLength(STORE_BYTES);
+  await cluster.settle(node.kv.joined());
+  for (const { kv } of cluster.nodes) expect(kv.memberlist.memberCount).toBe(size + 1);
+  await cluster.runtime.runFor(500);
+  const after = cluster.network.totalTraffic();
+  const copies = (kind) => Math.floor((after[kind] - before[kind]) / STORE_BYTES);
+  return { streams: copies('streamBytes'), packets: copies('sentBytes') };
+}
+
+test.each([
+  [5, {}],
+  [20, {}],
+  [10, { newcomer: { join: ['seeds'] } }],
+  [10, { all: { handOverUnknownCodecs: true } }],
+  [10, { newcomer: { fastJoinMinNodes: 11, abortIfFastJoinFails: true } }],
+])('a join among %i with %j takes three push/pulls, and is not gossiped', async (size, options) => {
+  expect(await copiesOfJoin(size, options)).toEqual({ streams: 5, packets: 0 });
+});
+
+test('writes in flight add at most two push/pulls', async () => {
+  expect((await copiesOfJoin(10, { isWriting: true })).streams).toBeLessThanOrEqual(9);
+});
+
+test.each([{ syncMessages: false }, { gossip: { newsAtOnce: false } }])(
+  'with %j, a newcomer joins as dskit does',
+  async (newcomer) => {
+    const { streams, packets } = await copiesOfJoin(6, { newcomer });
+    expect(streams).toBeGreaterThan(2 * 6);
+    expect(packets).toBeGreaterThan(0);
+  },
+);
+
+test('a member that is listed but does not answer does not count for fastJoinMinNodes', async () => {
+  const cluster = new TestCluster();
+  const nodes = await group(cluster, Array(8).fill({}));
+  cluster.network.kill(nodes[7].ip);
+  await expect(add(cluster, { fastJoinMinNodes: 9, abortIfFastJoinFails: true })).rejects.toThrow(
+    'only 8 of the required 9',
+  );
+});
+
+test.each(SEEDS)('seeds in two clusters merge, with all values (seed %i)', async (seed) => {
+  const cluster = new TestCluster(seed, { link: { latencyMs: seed > 2 ? [80, 120] : [0.5, 2] } });
+  for (const key of ['a', 'b']) {
+    const [{ kv }] = await group(cluster, Array(6).fill({}));
+    await kv.values().set(key, true);
+  }
+  await cluster.runtime.runFor(10_000);
+  const [newcomer] = await add(cluster, {});
+  await cluster.settle(newcomer.kv.joined());
+  await cluster.runtime.runFor(500);
+  for (const node of cluster.nodes)
+    expect([node.kv.memberlist.memberCount, await keysOf(node)]).toEqual([13, ['a', 'b']]);
+});
+
+test.each(SEEDS)('members that start together merge their values files (seed %i)', async (seed) => {
+  const keys = [...'abcdefghijkl'];
+  const files = keys.map(() => ({ valuesFile: memoryFile() }));
+  const before = new TestCluster();
+  for (const [at, more] of files.entries())
+    await (await before.start({ more })).kv.values().set(keys[at], true);
+  await before.close();
+
+  const cluster = new TestCluster(seed);
+  // Without gossip, only the joins can spread the values.
+  const nodes = await add(
+    cluster,
+    ...files.map((file) => ({ gossip: { gossipNodes: 0 }, ...file })),
+  );
+  await cluster.runtime.runFor(500);
+  for (const node of nodes) expect(await keysOf(node)).toEqual(keys);
+});
+
+test.each(SEEDS)('many newcomers all get the values of one member (seed %i)', async (seed) => {
+  const cluster = new TestCluster(seed);
+  const [{ kv }] = await group(cluster, [{}]);
+  await kv.values().set('a', true);
+  const nodes = await add(cluster, ...Array(12).fill({ gossip: { gossipNodes: 0 } }));
+  await cluster.runtime.runFor(500);
+  for (const node of nodes)
+    expect([node.kv.memberlist.memberCount, await keysOf(node)]).toEqual([13, ['a']]);
+});
+
+const rareCodec = jsonLww('rare');
+const RARE = { codecs: [mapCodec, rareCodec] };
+
+test.each([
+  ['observe', { isObserver: true, ...RARE }, {}],
+  ['lack the codec', {}, {}],
+  ['lack the codec, and the last is as dskit', {}, { syncMessages: false }],
+  ['lack the codec, and the last is a server', {}, { handOverUnknownCodecs: true }],
+  ['are as dskit, with other codecs', { syncMessages: false }, {}],
+])('a newcomer starts with a value if three of its four seeds %s', async (_what, three, last) => {
+  const { isObserver, ...options } = three;
+  for (let seed = 1; seed <= 8; seed++) {
+    const cluster = new TestCluster(seed);
+    const nodes = await group(cluster, [{ ...last, ...RARE }, options, options, options]);
+    for (const { kv } of isObserver ? nodes.slice(1) : []) kv.observe();
+    await put(cluster, { client: nodes[0].kv.client(rareCodec) }, 'key', 'name', 1);
+    await cluster.runtime.runFor(5000);
+    const [node] = await add(cluster, { join: nodes.map(({ ip }) => ip), ...RARE });
+    expect(seen(node, 'key', 'name')).toBe(1);
+  }
+});
+
+test('decoding leaves out the tombstones that are known', () => {
+  const decode = (json, known) =>
+    mapCodec.decode(new TextEncoder().encode(JSON.stringify(json)), known);
+  const known = decode({ same: { t: 1, d: true }, older: { t: 1, d: true }, live: { t: 2, v: 0 } });
+  const received = { same: { t: 1, d: true }, older: { t: 2, d: true }, live: { t: 2, d: true } };
+  expect(decode(received, known).mergeContent().toSorted()).toEqual(['live', 'older']);
+});
