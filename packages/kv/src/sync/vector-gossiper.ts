@@ -47,7 +47,7 @@ export class VectorGossiper implements Disposable {
   #writtenAt = Number.NEGATIVE_INFINITY;
   #turn = 0;
   #fanOut = 1;
-  /** Answers since the last round, to whichever round: a slow network is no reason to send more. */
+  /** Replies since the last round. Late ones count too, so that latency does not raise the fan-out. */
   #answers = 1;
   /** The last sender that can supply items. Most senders may be observers, or lack the codec. */
   #supplier: Member | undefined;

@@ -1,6 +1,6 @@
 import type { GossipConfig, Member, MemberEvent } from '@ml/gossip';
 import type { Runtime } from '@ml/runtime';
-import type { HeartbeatWriter } from '../codecs/heartbeats.ts';
+import type { Heartbeat, HeartbeatWriter } from '../codecs/heartbeats.ts';
 import type { Change, Entry } from '../store/entries.ts';
 import { checkKey } from '../store/key.ts';
 import type { Publication } from '../store/publisher.ts';
@@ -17,6 +17,7 @@ import {
 import type { SyncParts } from './parts.ts';
 import { SyncPeers } from './peers.ts';
 import { understandsSync } from './protocol.ts';
+import { type RingChange, routeOf } from './route.ts';
 import {
   MAX_WANTED,
   MIN_DELAY_MS,
@@ -28,12 +29,16 @@ import {
 /** Keys with vectors. The heartbeats of further ones are broadcast. */
 const MAX_KEYS = 64;
 /** Requests for items that are being answered at one time. */
-const MAX_SUPPLYING = 8;
+const MAX_REPAIRS = 8;
 
 export interface VectorsOptions {
   readonly runtime: Runtime;
   readonly gossip: GossipConfig;
   readonly handOverUnknownCodecs: boolean;
+}
+
+interface DescribedChange extends RingChange {
+  readonly heartbeats: readonly Heartbeat[];
 }
 
 /** Connects the heartbeat vectors of all keys with the store, and decides which changes still need a broadcast. K-81, K-83 */
@@ -44,7 +49,7 @@ export class Vectors implements Disposable {
   readonly #peers: SyncPeers;
   readonly #announcer: Announcer;
   readonly #gossipers = new Map<string, VectorGossiper>();
-  #supplying = 0;
+  #repairs = 0;
   #hasWarned: boolean = false;
   #isClosed: boolean = false;
 
@@ -71,7 +76,8 @@ export class Vectors implements Disposable {
 
   /** Passes on a change of the store, as far as sync packets can. Returns whether it then needs no broadcast. */
   carry(publication: Publication): boolean {
-    return this.#carryToCapable(publication) && this.#peers.areAllCapable;
+    const isPassedOn = this.#passOn(publication);
+    return isPassedOn && this.#peers.areAllCapable;
   }
 
   onEvent(event: MemberEvent): void {
@@ -97,42 +103,64 @@ export class Vectors implements Disposable {
     return this.#options.gossip.zoneRouting !== undefined;
   }
 
-  #carryToCapable({ change, before, via }: Publication): boolean {
-    if (via === 'vector') return true;
+  /** Returns whether the members that understand sync packets need no broadcast. */
+  #passOn(publication: Publication): boolean {
+    const { change, via } = publication;
+    const ringChange = this.#describe(publication);
+    if (ringChange === undefined) return via === 'vector' || via === 'direct';
+    this.#updateVectors(change.key, ringChange);
+    if (via === 'cas') this.#warnOfBroadcasts();
+    const route = routeOf(ringChange);
+    if (route === 'none' || route === 'broadcast') return route === 'none';
+    const pair = this.#pairOf(change);
+    if (pair === undefined) return false;
+    if (route === 'direct') return this.#announcer.announce(encodeDirectPair(pair));
+    this.#announcer.announce(pair);
+    return false;
+  }
+
+  /** Undefined unless the change is one of a ring, and may need sync packets. Changes nothing. */
+  #describe({ change, before, via }: Publication): DescribedChange | undefined {
     const { store } = this.#parts;
     const { key, entry, value, items } = change;
     const codec = store.codecs.get(entry.codecId).heartbeats;
-    if (codec === undefined || entry.deleted || this.#hasZones) return via === 'direct';
-    const gossiper = this.#gossipers.get(key);
-    const isPacket = via === 'gossip' || via === 'direct';
-    if (isPacket && gossiper === undefined) return false;
-    // The codec may be new here, and the value a copy that is older than the vectors.
-    if (before === undefined && gossiper) store.raise(key, gossiper.table.all(), 'vector');
-    // The first copy of a ring is news only to this member.
-    if (before === undefined && via === 'push_pull') return true;
-    const heartbeats = codec.of(value).filter(({ timestamp }) => timestamp <= MAX_TIMESTAMP);
-    gossiper?.onStored(heartbeats, { isOwn: via === 'cas' });
-    // Vectors list no tombstones, so a member that missed one would not notice.
-    const isListed = heartbeats.length === items.length && gossiper?.table.isFull !== true;
-    // If its author has chosen a broadcast, that must reach everybody. An observer cannot supply the items later.
-    if (isPacket) return via === 'direct' && isListed && this.#suppliable(key) !== undefined;
-    const isHeartbeat =
-      isListed &&
-      before !== undefined &&
-      codec.raise(before.value, heartbeats).missing.length === 0;
-    if (via === 'push_pull') return gossiper ? isListed : isHeartbeat && !store.isWrittenHere(key);
-    this.#warnOfBroadcasts();
-    const isInVectors = isListed && gossiper?.hasWriter === true;
-    const isRaisable = isHeartbeat && !gossiper?.isContested;
-    return (isRaisable || this.#announce(change, isInVectors)) && isInVectors;
+    if (via === 'vector' || codec === undefined || entry.deleted || this.#hasZones)
+      return undefined;
+    const vectors = this.#gossipers.get(key);
+    // Among Go members nearly all changes are of this kind, so their items are not hashed.
+    if (via === 'gossip' && vectors === undefined) return undefined;
+    const isFirstCopy = before === undefined;
+    // The heartbeats in a first copy can be old, and vectors would forward them as news.
+    const heartbeats =
+      isFirstCopy && via === 'push_pull'
+        ? []
+        : codec.of(value).filter(({ timestamp }) => timestamp <= MAX_TIMESTAMP);
+    const isListable = heartbeats.length === items.length && vectors?.table.isFull !== true;
+    return {
+      via,
+      vectors,
+      heartbeats,
+      isFirstCopy,
+      isListable,
+      isHeartbeat: () =>
+        isListable && !isFirstCopy && codec.raise(before.value, heartbeats).missing.length === 0,
+      isWrittenHere: store.isWrittenHere(key),
+      canRepair: this.#repairSource(key) !== undefined,
+    };
   }
 
-  /** Unless vectors would repair its loss, the change goes as a plain pair, which its receivers relay. */
-  #announce({ key, entry, value }: Change, isInVectors: boolean): boolean {
+  #updateVectors(key: string, { via, isFirstCopy, heartbeats }: DescribedChange): void {
+    const gossiper = this.#gossipers.get(key);
+    if (gossiper === undefined) return;
+    // The codec may be new here, and the value a copy that is older than the vectors.
+    if (isFirstCopy) this.#parts.store.raise(key, gossiper.table.all(), 'vector');
+    gossiper.onStored(heartbeats, { isOwn: via === 'cas' });
+  }
+
+  /** Undefined once this member leaves, since it then sends no changes of its own. */
+  #pairOf({ key, entry, value }: Change): Uint8Array | undefined {
     const { store } = this.#parts;
-    const pair = store.outbox.isLeaving ? undefined : store.encode(key, entry, value);
-    if (pair === undefined) return false;
-    return this.#announcer.announce(isInVectors ? encodeDirectPair(pair) : pair);
+    return store.outbox.isLeaving ? undefined : store.encode(key, entry, value);
   }
 
   #warnOfBroadcasts(): void {
@@ -153,7 +181,7 @@ export class Vectors implements Disposable {
     const member = memberlist()?.member(message.from);
     const sender = member && understandsSync(member) ? member : undefined;
     if (wanted.length > 0) {
-      if (sender !== undefined) this.#supply(sender, message);
+      if (sender !== undefined) this.#repair(sender, message);
       return;
     }
     const gossiper = this.#gossiperOf(key, message);
@@ -178,29 +206,29 @@ export class Vectors implements Disposable {
 
   #send(to: Member, key: string, fields: Outgoing): void {
     const from = this.#parts.memberlist()?.self.name ?? '';
-    const message = { key, from, hasItems: this.#suppliable(key) !== undefined, ...fields };
+    const message = { key, from, hasItems: this.#repairSource(key) !== undefined, ...fields };
     for (const packet of encodeVectorMessage(message, this.#channel.maxBytes))
       this.#channel.send(to, packet);
   }
 
   /** The entry whose items others may ask for. An observer sends nothing from memory. K-65 */
-  #suppliable(key: string): Entry | undefined {
+  #repairSource(key: string): Entry | undefined {
     const { store, observer } = this.#parts;
     const entry = store.get(key);
     if (entry === undefined || observer()?.observes(key, entry.codecId)) return undefined;
     return store.codecs.get(entry.codecId).heartbeats && entry;
   }
 
-  #supply(to: Member, { key, wanted }: VectorMessage): void {
+  #repair(to: Member, { key, wanted }: VectorMessage): void {
     const { store } = this.#parts;
-    const entry = this.#suppliable(key);
-    if (entry === undefined || this.#supplying >= MAX_SUPPLYING) return;
+    const entry = this.#repairSource(key);
+    if (entry === undefined || this.#repairs >= MAX_REPAIRS) return;
     const ids = new Set(wanted.slice(0, MAX_WANTED));
     const items = store.codecs.get(entry.codecId).heartbeats?.select(entry.value, ids);
     const pair = items?.mergeContent().length ? store.encode(key, entry, items) : undefined;
     if (pair === undefined) return;
-    this.#supplying += 1;
+    this.#repairs += 1;
     // The items may be missing because packets of their size do not get through.
-    void this.#channel.stream(to, encodeDirectPair(pair)).then(() => this.#supplying--);
+    void this.#channel.stream(to, encodeDirectPair(pair)).then(() => this.#repairs--);
   }
 }

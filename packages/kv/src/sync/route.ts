@@ -1,0 +1,50 @@
+import { assertNever } from '@ml/runtime';
+import type { Publication } from '../store/publisher.ts';
+
+/**
+ * How a member passes on a change of a ring:
+ * - `none`: vectors carry the change, or the other members get it from its author.
+ * - `direct`: in a message to each peer. Nobody relays that, since vectors repair its loss.
+ * - `broadcast`: by gossip, which ends at the members that lack the ring's codec.
+ * - `both`: by gossip, and in a message to each peer, which relays it like gossip.
+ */
+export type Route = 'none' | 'direct' | 'broadcast' | 'both';
+
+/** What the route of a change depends on. */
+export interface RingChange {
+  readonly via: Exclude<Publication['via'], 'vector'>;
+  /** Whether this member had no copy of the ring before. */
+  readonly isFirstCopy: boolean;
+  /** Whether vectors can list all changed items. They list no tombstones, so a member that missed one would not notice. */
+  readonly isListable: boolean;
+  /** Whether only timestamps have changed. A function, because most routes do not need the comparison. */
+  isHeartbeat(): boolean;
+  /** This member's part in the ring's vectors, if it has one. */
+  readonly vectors: { readonly hasWriter: boolean; readonly isContested: boolean } | undefined;
+  /** Whether a program on this member writes to the ring. */
+  readonly isWrittenHere: boolean;
+  /** Whether this member answers requests for missing items, which an observer does not. */
+  readonly canRepair: boolean;
+}
+
+/** Chooses the route to the members that understand sync packets. K-81, K-83 */
+export function routeOf(change: RingChange): Route {
+  const { via, vectors, isListable } = change;
+  switch (via) {
+    case 'cas':
+      if (!(isListable && vectors?.hasWriter)) return change.isHeartbeat() ? 'broadcast' : 'both';
+      return change.isHeartbeat() && !vectors.isContested ? 'none' : 'direct';
+    case 'gossip':
+      // The author has chosen a broadcast, which must reach everybody.
+      return 'broadcast';
+    case 'direct':
+      return vectors && isListable && change.canRepair ? 'none' : 'broadcast';
+    case 'push_pull':
+      // The first copy of a ring is news only to this member.
+      if (change.isFirstCopy) return 'none';
+      if (vectors) return isListable ? 'none' : 'broadcast';
+      return change.isHeartbeat() && !change.isWrittenHere ? 'none' : 'broadcast';
+    default:
+      return assertNever(via);
+  }
+}
