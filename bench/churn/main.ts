@@ -13,13 +13,8 @@ import { type Figure, writeFigures } from '../lib/report.ts';
 
 const { large } = parseArgs({ options: { large: { type: 'boolean' } } }).values;
 const SIZE = sized(large ? 200 : 50, 3);
-/**
- * Instances in one process. After a long turn of their event loop, each reports the lag to every peer. With 40 of 200 in a
- * process, those reports make the next turn long too, and the ring never settles.
- */
-const GROUP = large ? 20 : 50;
-/** Between two starts, so that opening the connections does not fill the cores. */
-const START_GAP_MS = large ? 270 : 80;
+/** Instances in one process. Each has two sockets for each peer. */
+const GROUP = large ? 40 : 50;
 const WARM_MS = sized(70_000, 0);
 const IDLE_MS = sized(60_000, 2000);
 const CRASH_MS = sized(40_000, 2000);
@@ -42,7 +37,6 @@ async function form(worker: string): Promise<Ring> {
     worker,
     `from${from}`,
     `${to - from}`,
-    `${START_GAP_MS}`,
   ];
   const first: Group = new Program([...IN_NAMESPACE, ...command(0)]);
   const seed = await first.nextLine();

@@ -1,5 +1,5 @@
 /**
- * Instances of a ring in one process: `member.js GROUP COUNT GAP_MS [SEED]`. Prints an address when their stores run, and joins the
+ * Instances of a ring in one process: `member.js GROUP COUNT [SEED]`. Prints an address when their stores run, and joins the
  * ring at the first line of input. It answers each line with the fewest healthy instances that any has seen since the last.
  */
 import { createInterface } from 'node:readline';
@@ -9,14 +9,13 @@ import { joinKv } from '@ml/kv/node';
 import { type JoinedRing, joinRing, Reporting, ringCodec } from '@ml/ring';
 
 const PERIOD_MS = 2000;
-const [, , group, count, gapMs, seed] = process.argv;
+const [, , group, count, seed] = process.argv;
 const stores: MemberlistKv[] = [];
 while (stores.length < Number(count)) {
   const [name, join] = [`${group}-${stores.length}`, seed ?? stores[0]?.identity.addr];
   stores.push(
     await joinKv({ name, join, host: '127.0.0.1', port: 0, codecs: [ringCodec], log: false }),
   );
-  await sleep(Number(gapMs));
 }
 console.log(stores[0]?.identity.addr);
 
@@ -32,7 +31,7 @@ for await (const _ of createInterface(process.stdin)) {
   for (const kv of stores.slice(rings.length)) {
     rings.push(await joinRing({ kv, name: 'workers' }));
     // Real instances do not beat in step.
-    await sleep(Number(gapMs));
+    await sleep((2 * PERIOD_MS) / Math.max(stores.length, 20));
   }
   sample();
   console.log(JSON.stringify(fewest));

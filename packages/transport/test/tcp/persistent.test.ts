@@ -293,6 +293,29 @@ describe('persistent connections, T-53', () => {
     },
   );
 
+  test('members that all lag share 32 reports a second, and count as busy in between', async () => {
+    const { runtime, start } = await pair();
+    const members = [];
+    for (let port = 100; port < 170; port++)
+      members.push({ port, ...(await start(`m${port}`, port)) });
+    const [hub, ...others] = members;
+    const seenHub = others.map(({ port, transport }) => {
+      hub.transport.connections.add(at(port), `m${port}`);
+      return transport.connections.add(at(hub.port), `m${hub.port}`);
+    });
+    runtime.timers.every(500, () => {
+      for (const { transport } of members) transport.connections.reportLag(250);
+    });
+    await runtime.runFor(5000);
+    const write = vi.spyOn(hub.dialled[0], 'write');
+    for (let step = 0; step < 100; step++) {
+      await runtime.runFor(100);
+      expect(seenHub.every(({ isBusy }) => isBusy)).toBe(true);
+    }
+    // 69 members have 320 reports in these 10 s.
+    expect(write).toHaveBeenCalledTimes(4);
+  });
+
   test('a member counts as busy for three of its turns and a second, or until it closes', async () => {
     const { b, runtime, seenB } = await pair();
     const isBusyAfter = (ms) => runtime.runFor(ms).then(() => seenB.isBusy);

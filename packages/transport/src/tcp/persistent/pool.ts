@@ -10,6 +10,8 @@ import { Peer, type PeerContext } from './peer.ts';
 
 /** An accepted connection is closed unless its dialler is a known member by then. A lost machine would never close it. */
 const UNKNOWN_PEER_LIMIT_MS = 30_000;
+/** Shared by the members that lag. Each report goes to every peer, so reading more of them could keep all members lagging. */
+const LAG_REPORTS_PER_S = 32;
 
 export interface ConnectionPoolOptions extends Omit<ConnectionContext, 'lagMs' | 'onPacket'> {
   readonly onPacket: (packet: Packet) => void;
@@ -32,6 +34,7 @@ export class ConnectionPool implements PersistentConnections {
   readonly #acceptedById = new Map<string, Connection>();
   #peerContext: PeerContext | undefined;
   #lagMs = 0;
+  #reportedAt: number = Number.NEGATIVE_INFINITY;
   /** The connection whose packet is being handled. */
   #delivering: Connection | undefined;
   #isClosed: boolean = false;
@@ -78,8 +81,14 @@ export class ConnectionPool implements PersistentConnections {
   }
 
   reportLag(lagMs: number): void {
-    this.#lagMs = lagMs;
-    if (lagMs > 0) for (const peer of this.#peersById.values()) peer.sendStatus();
+    const now = this.#context.runtime.clock.now();
+    const peers = [...this.#peersById.values()];
+    const intervalMs = (1000 * peers.filter(({ isBusy }) => isBusy).length) / LAG_REPORTS_PER_S;
+    // A peer believes a report for three times its lag, which must last until the next report.
+    this.#lagMs = lagMs > 0 ? Math.max(lagMs, Math.floor(intervalMs / 2)) : 0;
+    if (this.#lagMs === 0 || now < this.#reportedAt + intervalMs) return;
+    this.#reportedAt = now;
+    for (const peer of peers) peer.sendStatus();
   }
 
   /** False if the packet needs a connection of its own. */
