@@ -89,8 +89,8 @@ export interface Memberlist extends AsyncDisposable {
    */
   sendBestEffort(to: Member, bytes: Uint8Array): void;
   /**
-   * Sends an application message over a stream. A string is sent as UTF-8.
-   * @throws {DialError | TimeoutError}
+   * Sends an application message of up to 20 MiB over a stream. A string is sent as UTF-8. The receiver does not confirm it.
+   * @throws {DialError | TimeoutError | RangeError}
    */
   sendReliable(
     to: Member,

@@ -47,7 +47,7 @@ export interface Stream extends AsyncDisposable {
 export interface ClosableStream extends Stream {
   /**
    * A lingering close: half-closes, then discards input until the peer closes too, is silent for 5 s, or 30 s have passed.
-   * `await using` does not linger. Await the writes first: a pending one resets the stream. Idempotent.
+   * `await using` lingers only with TLS, for at most a second. Await the writes first: a pending one resets the stream. Idempotent.
    */
   close(): Promise<void>;
 }
@@ -177,6 +177,6 @@ export interface ClosableTransport extends Transport {
    * @throws {DialError} if it cannot be sent. A timeout also fails the packets that wait behind it.
    */
   send(to: Address, bytes: Uint8Array): Promise<void>;
-  /** Stops listening, cuts all streams and gives queued packets up to 5 s, as `await using` does. Idempotent. */
+  /** Stops listening, cuts the streams that are still open for writing, and gives queued packets up to 5 s, as `await using` does. Idempotent. */
   close(): Promise<void>;
 }

@@ -1,6 +1,9 @@
-import { isRecord } from '@ml/runtime';
+import { isRecord, type Logger } from '@ml/runtime';
 import type { SpreadOptions } from '../api.ts';
+import { PERSISTENT_PROTOCOL_MIN } from '../core/identity.ts';
 import type { WaitLimits } from '../driver/driver.ts';
+import type { Member } from '../events.ts';
+import { DEFAULT_WIRE_LIMITS } from '../wire/limits.ts';
 
 /** As -memberlist.leave-timeout in dskit. */
 const SPREAD_TIMEOUT_MS = 20_000;
@@ -16,5 +19,19 @@ export function checkRecipient(where: string, to: unknown): void {
   const given = typeof to === 'string' ? `the string ${JSON.stringify(to)}` : 'not a member';
   throw new TypeError(
     `${where}: the recipient is ${given}; pass one from members() or member(name)`,
+  );
+}
+
+/** Receivers drop a message that is too large, and tell nobody. Older Go members have no limit, so other peers get a try. */
+export function checkReliableSize(to: Partial<Member>, { length }: Uint8Array, log: Logger): void {
+  const limit = DEFAULT_WIRE_LIMITS.maxUserBytes;
+  if (length <= limit) return;
+  if (to.protocol?.pMin === PERSISTENT_PROTOCOL_MIN)
+    throw new RangeError(
+      `sendReliable: the message has ${length} bytes, and the limit is ${limit}; split it`,
+    );
+  log.warn(
+    { to: to.name, bytes: length, limit },
+    'most members drop a message of this size: split it',
   );
 }

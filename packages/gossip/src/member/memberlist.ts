@@ -43,7 +43,7 @@ import {
 import { ENCRYPTION_OVERHEAD_BYTES } from '../wire/encryption.ts';
 import { DEFAULT_WIRE_LIMITS } from '../wire/index.ts';
 import { CRC_BYTES } from '../wire/packet.ts';
-import { checkRecipient, waitOf } from './arguments.ts';
+import { checkRecipient, checkReliableSize, waitOf } from './arguments.ts';
 import type { MemberlistOptions } from './memberlist-options.ts';
 
 /** Time between two log lines of one kind that other members can provoke. G-52 */
@@ -296,6 +296,7 @@ class OpenMemberlist implements Memberlist {
     checkRecipient('sendReliable', to);
     const bytes = toBytes(message, 'sendReliable: the message');
     this.#assertOpen('sending a message');
+    checkReliableSize(to, bytes, this.#options.runtime.log);
     await this.#driver.exchanges.sendUser(to.address, bytes, signal);
   }
 

@@ -326,9 +326,13 @@ export class Exchanges {
     const stream = await transport.dial(to, { timeoutMs, writesFirst: true, signal: stop.signal });
     try {
       const limit = { runtime, limitMs: timeoutMs, what, signal: stop.signal };
-      return await withStreamTimeout(stream, limit, () => work(stream));
-    } finally {
+      const result = await withStreamTimeout(stream, limit, () => work(stream));
       await closeStream(stream, log);
+      return result;
+    } catch (error) {
+      // The close lingers for a peer that hangs, which must not delay a timeout or an abort.
+      void closeStream(stream, log);
+      throw error;
     }
   }
 }

@@ -94,6 +94,7 @@ test('text and buffers of any kind are sent as their bytes, also from inside onM
 
 test('what is no message or no member is refused at the call', async () => {
   await using a = await joinMemberlist(local);
+  await expect(a.sendReliable(a.self, new Uint8Array(21 * 2 ** 20))).rejects.toThrow('split it');
   await expect(a.sendReliable(a.self, { a: 1 })).rejects.toThrow('the message is of type object');
   expect(() => a.sendBestEffort(a.self, 7)).toThrow('the message is of type number');
   expect(() => a.sendBestEffort('b', 'x')).toThrow('the recipient is the string "b"');

@@ -117,7 +117,7 @@ export class Inbound implements ListenerEvents {
     this.#deadlines.clear();
     for (const socket of this.#early) socket.destroy();
     for (const { socket } of this.#connections) socket.destroy();
-    for (const stream of [...this.#streams.gossip, ...this.#streams.messages]) stream.destroy();
+    for (const stream of [...this.#streams.gossip, ...this.#streams.messages]) void stream.stop();
   }
 
   /** Hands a packet to the handler. */

@@ -6,15 +6,21 @@ import type { Address } from '../transport.ts';
 import type { Security } from './node-security.ts';
 import type { SocketEvents, SocketFailure, TcpSocket } from './sockets.ts';
 
+/** How long a finished TLS connection waits for the session tickets of a blocked peer. A handshake has the same limit. */
+const TICKET_WAIT_MS = 10_000;
+
 /** A socket of node:net or node:tls. */
 export class NodeTcpSocket implements TcpSocket {
   readonly remote: Address;
+  readonly isEncrypted: boolean;
   readonly #socket: Socket;
   readonly #tls: boolean;
   #events: SocketEvents | undefined;
   #connected: boolean = false;
   #open: boolean = false;
   #isReading: boolean = false;
+  /** Whether a TLS server has yet to send its session tickets, which follow the handshake and precede its data. */
+  #awaitsTickets: boolean = false;
   #failure: SocketFailure | undefined;
 
   /** @param dialled is left out for an accepted socket, which can be used at once. */
@@ -23,13 +29,18 @@ export class NodeTcpSocket implements TcpSocket {
     const opened = dialled && (security === undefined ? 'connect' : 'secureConnect');
     this.#socket = socket;
     this.remote = remote;
+    this.isEncrypted = 'encrypted' in socket;
     this.#tls = opened === 'secureConnect';
     this.#open = opened === undefined;
     // Not once(): removing a listener is slow, and each of these events comes once anyway.
     if (this.#tls) {
       socket.on('connect', () => {
         this.#connected = true;
+        this.#awaitsTickets = true;
         this.#events?.onHandshake?.();
+      });
+      socket.on('session', () => {
+        this.#awaitsTickets = false;
       });
     }
     if (opened !== undefined) {
@@ -38,12 +49,12 @@ export class NodeTcpSocket implements TcpSocket {
         this.#events?.onOpen?.();
       });
     }
-    socket.on('end', () => this.#events?.onEnd?.());
+    socket.on('end', () => this.#onEnd());
     socket.on('error', (error) => {
       const reason = this.#reasonOf(error);
       this.#failure ??= { reason, error: (reason === 'tls' && security?.explain(error)) || error };
     });
-    socket.on('close', () => this.#events?.onClose(this.#failure));
+    socket.on('close', () => this.#onClose());
   }
 
   attach(events: SocketEvents): void {
@@ -75,6 +86,7 @@ export class NodeTcpSocket implements TcpSocket {
    * public way to make that read. Windows has neither this shortcut nor a descriptor.
    */
   resetError(): Error | undefined {
+    if (this.#failure !== undefined) return this.#failure.error;
     const fd: unknown = Reflect.get(this.#socket, '_handle')?.fd;
     try {
       if (typeof fd === 'number' && fd >= 0) readSync(fd, new Uint8Array(1));
@@ -85,7 +97,16 @@ export class NodeTcpSocket implements TcpSocket {
   }
 
   destroy(): void {
-    this.#socket.destroy();
+    const socket = this.#socket;
+    if (!(this.#awaitsTickets && socket.writableFinished) || socket.destroyed) {
+      socket.destroy();
+      return;
+    }
+    // The kernel would answer the tickets with a reset, and drop what it has not sent yet. So the socket stays open in
+    // the background until the peer closes, without keeping the process alive.
+    const close = (): void => void socket.destroy();
+    socket.unref().setTimeout(TICKET_WAIT_MS, close).on('data', close);
+    queueMicrotask(() => this.#onClose());
   }
 
   reset(): void {
@@ -93,8 +114,28 @@ export class NodeTcpSocket implements TcpSocket {
   }
 
   #onData({ buffer, byteOffset, byteLength }: Buffer): void {
+    this.#awaitsTickets = false;
     // Not the Buffer itself, whose slice() does not copy, unlike that of a Uint8Array.
     this.#events?.onData?.(new Uint8Array(buffer, byteOffset, byteLength));
+  }
+
+  #onEnd(): void {
+    if (!hasUnsendableRecords(this.#socket)) {
+      this.#events?.onEnd?.();
+      return;
+    }
+    // Records that were written successfully also count as unsent until the end of the turn.
+    setImmediate(() => {
+      if (this.#socket.destroyed || hasUnsendableRecords(this.#socket))
+        this.#failure ??= { reason: 'broken', error: new StreamError('reset by the peer') };
+      this.#events?.onEnd?.();
+    });
+  }
+
+  #onClose(): void {
+    const events = this.#events;
+    this.#events = undefined;
+    events?.onClose(this.#failure);
   }
 
   /** Node.js reports no error for a write that was lost because the socket was destroyed. */
@@ -121,6 +162,15 @@ export class NodeTcpSocket implements TcpSocket {
         return 'broken';
     }
   }
+}
+
+/**
+ * Whether a TLS socket holds records for a connection that is gone. The kernel reports a reset only once. If the write of
+ * the session tickets gets that error, Node.js drops it, and the reader sees a normal end.
+ */
+function hasUnsendableRecords(socket: Socket): boolean {
+  const handle = Reflect.get(socket, '_handle');
+  return handle?.writeQueueSize > 0 && handle._parent?.getpeername?.({}) < 0;
 }
 
 /** Closes a connection with a TCP reset, unless all its bytes and its end are already on their way. */

@@ -37,7 +37,8 @@ export class PacketSender {
   readonly #sender: string;
   readonly #log: LimitedLog;
   readonly #sending = new Set<TcpSocket>();
-  readonly #lingering = new Set<TcpSocket>();
+  /** Each with the caller that waits for the end of its linger, if one does. */
+  readonly #lingering = new Map<TcpSocket, OnSent | undefined>();
   /** The addresses to which the last packet could not be sent. */
   readonly #failing = new BoundedMap<string, true>(MAX_FAILING);
   readonly #writers: Writers;
@@ -83,7 +84,7 @@ export class PacketSender {
       this.#writers.add({
         peer: formatAddress(to),
         bytes: payload.length,
-        start: (done) => this.sendNow(to, payload, done),
+        start: (done) => this.#send(to, payload, done),
         drop: () => this.#drop(to),
       });
     } else {
@@ -95,7 +96,7 @@ export class PacketSender {
   /** Gives the packets that wait or are being sent some time to finish, then cuts their connections. T-29 */
   async close(limitMs: number): Promise<void> {
     this.#closed = true;
-    if (this.#sending.size > 0) {
+    if (!this.#isIdle) {
       await new Promise<void>((resolve) => {
         const limit = this.#runtime.timers.after(limitMs, resolve);
         this.#onIdle = () => {
@@ -105,8 +106,12 @@ export class PacketSender {
       });
     }
     this.#writers.clear();
-    for (const socket of [...this.#sending, ...this.#lingering]) socket.destroy();
+    for (const socket of [...this.#sending, ...this.#lingering.keys()]) socket.destroy();
     for (const deadlines of Object.values(this.#deadlines)) deadlines.clear();
+  }
+
+  get #isIdle(): boolean {
+    return this.#sending.size + this.#lingering.size === 0;
   }
 
   #drop(to: Address): void {
@@ -123,8 +128,18 @@ export class PacketSender {
     this.#metrics.packetsSentBytes.inc(payload.length);
   }
 
-  /** Sends without a writer. The caller limits how many are sent at a time. */
+  /**
+   * Sends without a writer. The caller limits how many are sent at a time. Success is reported only after the linger,
+   * since the process may exit then.
+   */
   sendNow(to: Address, payload: Uint8Array, done: OnSent): void {
+    const socket = this.#send(to, payload, (failure) => {
+      if (this.#lingering.has(socket)) this.#lingering.set(socket, done);
+      else done(failure);
+    });
+  }
+
+  #send(to: Address, payload: Uint8Array, done: OnSent): TcpSocket {
     const { dial, write, linger } = this.#deadlines;
     const metrics = this.#metrics;
     this.#countAttempt(payload);
@@ -159,8 +174,12 @@ export class PacketSender {
         dial.delete(socket);
         write.delete(socket);
         linger.delete(socket);
-        this.#lingering.delete(socket);
-        if (sent) return;
+        if (sent) {
+          this.#lingering.get(socket)?.();
+          this.#lingering.delete(socket);
+          if (this.#isIdle) this.#onIdle?.();
+          return;
+        }
         // A member that shuts down resets the connections that it has not accepted yet. That is as routine as a refusal.
         const isTurnedAway =
           !isOpen && failure?.reason === 'broken' && errorCode(failure.error) === 'ECONNRESET';
@@ -171,6 +190,7 @@ export class PacketSender {
       },
     });
     socket.resume();
+    return socket;
   }
 
   /**
@@ -179,18 +199,18 @@ export class PacketSender {
    */
   #linger(socket: TcpSocket): void {
     const { lingerMs } = this.#sockets;
-    if (lingerMs === 0 || this.#lingering.size >= MAX_LINGERING || this.#closed) {
+    if (lingerMs === 0 || this.#lingering.size >= MAX_LINGERING) {
       socket.destroy();
       return;
     }
-    this.#lingering.add(socket);
+    this.#lingering.set(socket, undefined);
     this.#deadlines.linger.add(socket);
   }
 
   #finished(socket: TcpSocket, done: () => void): void {
     this.#sending.delete(socket);
     done();
-    if (this.#sending.size === 0) this.#onIdle?.();
+    if (this.#isIdle) this.#onIdle?.();
   }
 
   #failed(to: Address, reason: DialFailure, err: string): void {

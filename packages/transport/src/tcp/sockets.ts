@@ -23,6 +23,8 @@ export interface SocketEvents {
 /** One TCP connection, with or without TLS. */
 export interface TcpSocket {
   readonly remote: Address;
+  /** Whether the connection uses TLS. Default false. */
+  readonly isEncrypted?: boolean;
   /** Says who gets the events from now on. Nothing is read before the first {@link resume}. */
   attach(events: SocketEvents): void;
   resume(): void;

@@ -48,6 +48,7 @@ export class TcpStream implements ClosableStream {
   #prefix: Uint8Array | undefined;
   #countedUnreadBytes = 0;
   #heldBytes = 0;
+  #discardedBytes = 0;
   #whyCut: string | undefined;
   #lingerIdle: Disposable | undefined;
   #pendingWrites = 0;
@@ -127,7 +128,7 @@ export class TcpStream implements ClosableStream {
     if (this.#disposed || !this.#connected || this.#pendingWrites > 0) {
       return await this[Symbol.asyncDispose]();
     }
-    this.#account(-this.#heldBytes - this.#countedUnreadBytes);
+    this.#releaseMemory();
     this.#dispose();
     using _limit = this.#timers.after(LINGER_LIMIT_MS, () => this.#socket.destroy());
     this.#extendLinger();
@@ -137,16 +138,19 @@ export class TcpStream implements ClosableStream {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    if (!this.#disposed) {
-      this.#dispose();
-      void this.#shutDown();
-    }
+    if (!this.#disposed) void this.#shutDown();
     await this.#connectionClosed.promise;
   }
 
   /** Sends the prefix without waiting for a write. */
   flushPrefix(): void {
     if (this.#prefix !== undefined && this.#connected) this.#send(new Uint8Array(0), () => {});
+  }
+
+  /** For a closing transport: cuts a stream that is still being written, and disposes of a finished one. */
+  async stop(): Promise<void> {
+    if (this.#isFinished) await this.#shutDown();
+    else this.destroy();
   }
 
   /** Cuts the connection at once. Reads and writes fail with `why`. */
@@ -156,9 +160,13 @@ export class TcpStream implements ClosableStream {
     this.#cut();
   }
 
+  get #isFinished(): boolean {
+    return this.#writeEnd !== undefined && this.#pendingWrites === 0;
+  }
+
   /** The peer must not take a part of the bytes for all of them. */
   #cut(): void {
-    if (this.#writeEnd === undefined || this.#pendingWrites > 0) this.#socket.reset?.();
+    if (!this.#isFinished) this.#socket.reset?.();
     this.#socket.destroy();
   }
 
@@ -179,29 +187,46 @@ export class TcpStream implements ClosableStream {
     this.#lingerIdle = this.#timers.after(LINGER_IDLE_MS, () => this.#socket.destroy());
   }
 
+  #releaseMemory(): void {
+    this.#account(-this.#heldBytes - this.#countedUnreadBytes);
+  }
+
   #account(bytes: number): void {
     if (this.#connected && !this.#disposed) this.#onHeld(bytes);
   }
 
   /** Closes the connection. Bytes that were handed to the system arrive first; if others still wait, it is cut. */
   async #shutDown(): Promise<void> {
+    this.#releaseMemory();
+    this.#dispose();
     if (this.#pendingWrites === 0) {
       using _limit = this.#timers.after(CLOSE_LIMIT_MS, () => this.#socket.destroy());
       await this.closeWrite();
+      // A TLS peer sends session tickets and a closing alert by itself, so there is always input to linger for.
+      if (this.#socket.isEncrypted && !this.#paused) await this.#connectionClosed.promise;
     }
     this.#cut();
   }
 
   #onData(chunk: Uint8Array): void {
     this.#metrics.receivedBytes.inc(chunk.length);
-    if (this.#lingerIdle !== undefined) this.#extendLinger();
-    if (this.#disposed) return;
+    if (this.#disposed) {
+      this.#discard(chunk);
+      return;
+    }
     this.#received.push(chunk);
     this.#countUnread();
     if (this.#received.bufferedBytes > MAX_UNREAD_BYTES && !this.#paused) {
       this.#paused = true;
       this.#socket.pause();
     }
+  }
+
+  /** Only `close()` takes any amount of input. Otherwise a peer whose message is refused must see its write fail. */
+  #discard({ length }: Uint8Array): void {
+    this.#discardedBytes += length;
+    if (this.#lingerIdle !== undefined) this.#extendLinger();
+    else if (this.#discardedBytes > MAX_UNREAD_BYTES) this.#socket.destroy();
   }
 
   #countUnread(): void {

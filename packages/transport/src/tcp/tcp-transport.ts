@@ -189,13 +189,13 @@ export class TcpTransport implements ClosableTransport {
     const listenersClosed = listeners.map((listener) => listener.close());
     this.#closing.abort();
     inbound.close();
-    for (const stream of this.#streams) stream.destroy();
+    const streamsClosed = Array.from(this.#streams, (stream) => stream.stop());
     const waitedMs = this.#sends.isIdle ? 0 : await this.#sends.drain(settings.closeTimeoutMs);
     this.#drained.abort();
     // Persistent connections hand what they could not send to the sender of single packets.
     if (this.connections !== undefined) await this.connections.close();
     await packets.close(Math.max(0, settings.closeTimeoutMs - waitedMs));
-    await Promise.all(listenersClosed);
+    await Promise.all([...listenersClosed, ...streamsClosed]);
     sockets.close();
   }
 

@@ -4,11 +4,16 @@ import { listen } from '../../src/node.ts';
 
 const PART = new Uint8Array(10_000);
 
-/** Both ends of a stream, each with its transport. The handler ends as `handled` does. */
-async function connect(secret) {
+async function transports(secret) {
   const open = () => listen({ host: '127.0.0.1', port: 0, secret });
   const [client, server] = [await open(), await open()];
   onTestFinished(() => Promise.all([client.close(), server.close()]));
+  return [client, server];
+}
+
+/** Both ends of a stream, each with its transport. The handler ends as `handled` does. */
+async function connect(secret) {
+  const [client, server] = await transports(secret);
   const [accepted, handled] = [new Deferred(), new Deferred()];
   const onStream = (stream) => {
     accepted.resolve(stream);
@@ -36,6 +41,31 @@ describe.each([
     await acceptor.stream.write(PART);
     handled.reject(new RangeError('of the handler'));
     await expect(bytesOf(dialler.stream)).rejects.toThrow('the connection broke');
+  });
+
+  describe.each([false, true])('just after the dial (reader half-closed: %s)', (isHalfClosed) => {
+    async function readAfter(stop) {
+      const [client, server] = await transports(secret);
+      const read = new Deferred();
+      const onStream = (stream) => {
+        if (isHalfClosed) void stream.closeWrite();
+        read.resolve(bytesOf(stream).catch(String));
+      };
+      await server.listen({ onPacket: () => {}, onStream });
+      const stream = await client.dial(server.advertised);
+      await stream.write(PART);
+      await stop(stream);
+      await client.close();
+      return await read.promise;
+    }
+
+    test('a cut stream gives an error', async () => {
+      expect(await readAfter(() => {})).toMatch('the connection broke');
+    });
+
+    test('a finished stream ends normally', async () => {
+      expect(await readAfter((stream) => stream.closeWrite())).toBe(PART.length);
+    });
   });
 
   describe.each([
