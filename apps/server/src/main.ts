@@ -6,6 +6,7 @@ import { runAttach, runServiceDoctor } from './cli/attach.ts';
 import { type Command, exitCodeOf, readCommand } from './cli/command.ts';
 import { runDev } from './cli/dev.ts';
 import { runDoctor } from './cli/doctor.ts';
+import { exitAfterOutput, limitWaitForLog } from './cli/exit.ts';
 import { runServer } from './cli/run.ts';
 import { runVerb } from './cli/verbs/run-verb.ts';
 import { ConfigFileError, fetchEach } from './config/config-source.ts';
@@ -40,17 +41,17 @@ async function run(command: Command, argv: readonly string[]): Promise<number> {
       process.stderr.write(skippedText(command.skipped));
       return 0;
     case 'dev':
-      return await runDev(command.dev);
+      return limitWaitForLog(await runDev(command.dev));
     case 'verb':
       return await runVerb(command.verb);
     case 'doctor':
       return await runDoctor(command.doctor);
     case 'attach':
-      return await runAttach(command.call);
+      return limitWaitForLog(await runAttach(command.call));
     case 'doctorService':
       return await runServiceDoctor(command.call);
     case 'run':
-      return await runServer(command);
+      return limitWaitForLog(await runServer(command));
     default:
       return assertNever(command);
   }
@@ -73,4 +74,4 @@ function failureText(error: unknown): string {
 }
 
 endWithReader(stdout);
-process.exit(await main(process.argv.slice(2)));
+await exitAfterOutput(await main(process.argv.slice(2)));

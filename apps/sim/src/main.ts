@@ -4,24 +4,27 @@ import { endOnSignalsAsInit } from './node-signals.ts';
 
 endOnSignalsAsInit();
 endWithReader(stdout);
-let interrupted: AbortSignal | undefined;
+const interrupted = new AbortController();
+const interrupt = (): void => interrupted.abort();
+let signal: AbortSignal | undefined;
 // Loading takes long enough for a signal to arrive meanwhile.
 const { runCli } = await import('./cli/cli.ts');
 
 process.exitCode = await runCli(process.argv.slice(2), {
   env: process.env,
   get signal() {
-    interrupted ??= firstInterrupt();
-    return interrupted;
+    signal ??= firstInterrupt();
+    return signal;
   },
   stdout: (text) => void stdout.write(text),
   stderr: (text) => void stderr.write(text),
   showsProgress: stderr.isTTY === true,
 });
+// The output may still wait for a slow reader, and Ctrl-C must end that wait.
+process.off('SIGINT', interrupt);
 
 /** Fires at the first Ctrl-C, which then does not end the process. */
 function firstInterrupt(): AbortSignal {
-  const controller = new AbortController();
-  process.once('SIGINT', () => controller.abort());
-  return controller.signal;
+  process.once('SIGINT', interrupt);
+  return interrupted.signal;
 }

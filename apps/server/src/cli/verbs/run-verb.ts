@@ -1,6 +1,7 @@
 import { stdout } from 'node:process';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { readAdminToken } from '../../http/admin-token.ts';
+import { exitIfOutputWaits } from '../exit.ts';
 import { ApiClient, ApiError } from './api-client.ts';
 import { exitCodes, type ParsedVerb, type Terminal } from './verb.ts';
 
@@ -17,8 +18,6 @@ export async function runVerb({ verb, args, options }: ParsedVerb): Promise<numb
   const interrupted = new AbortController();
   const stop = (): void => interrupted.abort();
   process.once('SIGINT', stop);
-  // The reader of a pipe may have seen enough, as `head` has.
-  stdout.once('error', stop);
   try {
     return await verb.run({ api, args, options, terminal: terminalUntil(interrupted.signal) });
   } catch (error) {
@@ -27,6 +26,7 @@ export async function runVerb({ verb, args, options }: ParsedVerb): Promise<numb
     return exitCodes.failed;
   } finally {
     process.off('SIGINT', stop);
+    if (interrupted.signal.aborted) exitIfOutputWaits();
   }
 }
 

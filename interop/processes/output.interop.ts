@@ -1,0 +1,65 @@
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import { join } from 'node:path';
+import { afterAll, describe, expect, test } from 'vitest';
+
+import { serverMain } from '../harness/build.ts';
+import { REPOSITORY_DIR } from '../harness/paths.ts';
+import { runCommand } from '../harness/run-command.ts';
+import { scratchFolder } from '../harness/scratch.ts';
+
+/** Several times what a pipe holds. */
+const VALUE = 'x'.repeat(500_000);
+/** Pauses once the output has begun, so that the pipe fills up. */
+const SLOW_READER = '{ dd bs=1 count=1 status=none; sleep 1; cat; }';
+
+const api = createServer((_request, response) => {
+  response.setHeader('content-type', 'application/json');
+  response.end(JSON.stringify([{ key: 'k', value: VALUE }]));
+});
+await once(api.listen(0, '127.0.0.1'), 'listening');
+afterAll(() => void api.close());
+
+/** Runs a script, which may mount a disk of its own, and returns its output. */
+async function shell(script: string): Promise<string> {
+  const command = ['unshare', '--mount', 'bash', '-o', 'pipefail', '-c', script];
+  return await runCommand(command, scratchFolder(), {
+    SERVER: await serverMain(),
+    SIM: join(REPOSITORY_DIR, 'apps/sim/bin/ml-sim.js'),
+    ML_SERVER_URL: `http://127.0.0.1:${api.address().port}`,
+  });
+}
+
+test('a slow reader gets the whole export', async () => {
+  const output = await shell(`node "$SERVER" kv export | ${SLOW_READER}`);
+  expect(JSON.parse(output).k).toHaveLength(VALUE.length);
+});
+
+test('Ctrl-C ends the wait for a reader, with an exit code that says so', async () => {
+  const script = `set -m; mkfifo pipe; node "$SERVER" kv export >pipe &
+    exec 3<pipe; head -c 70000 <&3 >/dev/null; kill -INT $!; set +m; wait $!; echo $?`;
+  expect(await shell(script)).toBe('130\n');
+});
+
+describe.each([
+  ['ml-server', 'node "$SERVER" kv export'],
+  ['ml-sim', 'node "$SIM" list'],
+])('%s', (_, command) => {
+  test('writes its error to a pipe that is full at first', async () => {
+    const writer = `{ head -c 65536 /dev/zero; ${command} --nonsense 2>&1; true; }`;
+    expect(await shell(`${writer} | { sleep 4; tr -d '\\0'; }`)).toContain('nonsense');
+  });
+
+  test('ends quietly when its reader has gone', async () => {
+    expect(await shell(`{ ${command} | true; } 2>&1`)).toBe('');
+  });
+
+  test.each([
+    ['is full', 4096],
+    ['fills up during a write', 4000],
+  ])('fails when the disk %s', async (_when, usedBytes) => {
+    const script = `mkdir disk; mount -t tmpfs -o size=4k tmpfs disk; head -c ${usedBytes} /dev/zero >disk/out
+      ${command} 2>&1 >>disk/out; echo $?`;
+    expect(await shell(script)).toMatch(/^the output is incomplete: ENOSPC.*\n1\n$/);
+  });
+});
