@@ -16,6 +16,7 @@ catalog:
   zod: ^4.6.7
 onlyBuiltDependencies: []
 ignoredBuiltDependencies:
+  - dtrace-provider
   - esbuild
   - protobufjs
 managePackageManagerVersions: false

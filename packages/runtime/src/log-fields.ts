@@ -14,7 +14,8 @@ export function onOneLine(fields: object): object {
   return Object.defineProperty(fields, INSPECT, { value: () => logfmt(fields) });
 }
 
-function logfmt(fields: object): string {
+/** The fields as `key=value` pairs. */
+export function logfmt(fields: object): string {
   return Object.entries(fields)
     .filter(([, value]) => value !== undefined)
     .map(([key, value]) => `${key}=${quoted(textOf(value))}`)
@@ -22,7 +23,7 @@ function logfmt(fields: object): string {
 }
 
 function textOf(value: unknown): string {
-  if (value instanceof Error) return traceOf(value, new Set());
+  if (value instanceof Error) return traceOf(value);
   if (typeof value !== 'object') return String(value);
   try {
     return String(
@@ -36,7 +37,7 @@ function textOf(value: unknown): string {
 }
 
 /** The stack of an error, and of its causes. */
-function traceOf(error: unknown, seen: Set<unknown>): string {
+export function traceOf(error: unknown, seen: Set<unknown> = new Set()): string {
   if (!(error instanceof Error) || seen.has(error)) return errorMessage(error);
   seen.add(error);
   const trace = error.stack ?? String(error);

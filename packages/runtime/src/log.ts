@@ -1,5 +1,5 @@
 import { errorMessage } from './errors.ts';
-import { onOneLine } from './log-fields.ts';
+import { logfmt, onOneLine, traceOf } from './log-fields.ts';
 
 /** A structured log. Messages are constant, all values are in the fields. A pino instance implements it. */
 export interface Logger {
@@ -18,8 +18,15 @@ export interface ConsoleLog {
   error(...data: unknown[]): void;
 }
 
-/** Where a program wants the log to go. `false`: nowhere. */
-export type LogOption = Logger | ConsoleLog | false;
+/** Where a program wants the log to go: `console`, or a logger of pino, winston, bunyan, consola or NestJS. `false`: nowhere. */
+export type LogOption =
+  | Logger
+  | ConsoleLog
+  | Record<'log' | 'warn' | 'error', (message: string) => void>
+  | false;
+
+type Level = 'debug' | 'info' | 'warn' | 'error';
+type Winston = Record<Level, (message: string, fields: object) => void>;
 
 /**
  * Creates a {@link Logger}. `console` gets all levels but debug. Without `log` it gets warnings and errors, so that no
@@ -31,7 +38,42 @@ export function loggerOf(log?: LogOption): Logger {
   if (Object(log) !== log) {
     throw new TypeError('the option log takes console, a logger such as pino, or false');
   }
-  return 'child' in log ? log : consoleLogger(log, {});
+  if (isWinston(log)) return winstonLogger(log, {});
+  if ('child' in log) return withErrorSerializer(log);
+  if ('info' in log || !('log' in log)) return consoleLogger(log, {});
+  // NestJS names the level `log`, and would print the fields as an entry of their own.
+  const at = (level: keyof typeof log) => (message: string, fields: object) =>
+    log[level](`${message} ${logfmt(fields)}`.trimEnd());
+  return consoleLogger({ info: at('log'), warn: at('warn'), error: at('error') }, {});
+}
+
+function isWinston(log: object): log is Winston {
+  return 'transports' in log && 'child' in log;
+}
+
+/** winston takes the message first, and prints an error among the fields as `{}`. */
+function winstonLogger(log: Winston, base: object): Logger {
+  const at = (level: Level) => (fields: object, message: string) => {
+    const trace = 'err' in fields && fields.err instanceof Error && { err: traceOf(fields.err) };
+    // With custom levels, such as those of syslog, a method can be missing.
+    const write = log[level] ?? (level === 'warn' ? log.error : undefined);
+    write?.call(log, message, { ...base, ...fields, ...trace });
+  };
+  return {
+    debug: at('debug'),
+    info: at('info'),
+    warn: at('warn'),
+    error: at('error'),
+    child: (fields) => winstonLogger(log, { ...base, ...fields }),
+  };
+}
+
+/** bunyan prints an error as `{}` unless it has a serializer for the field. */
+function withErrorSerializer(log: Logger): Logger {
+  if (!('addSerializers' in log) || Reflect.get(log, 'serializers')?.err) return log;
+  const err = (value: unknown): unknown =>
+    value instanceof Error ? { ...value, message: value.message, stack: traceOf(value) } : value;
+  return log.child({ serializers: { err } });
 }
 
 function consoleLogger(log: ConsoleLog, base: object): Logger {

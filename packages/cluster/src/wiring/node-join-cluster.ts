@@ -113,7 +113,7 @@ const OPTIONS: OptionNames<JoinClusterOptions> = {
   detector: [(value: unknown) => String(value) in detectors, '"fast" or "grafana"'],
   busyTimeoutMs: true,
   log: [
-    (value: unknown) => !value || typeof Object(value).info === 'function',
+    (value: unknown) => !value || typeof (Object(value).info ?? Object(value).log) === 'function',
     'console, or a logger such as pino',
   ],
   signal: true,
