@@ -17,7 +17,8 @@ import { startTimer, type Timed } from './timer.ts';
 /**
  * A registerer that prepends `prefix` to metric names, and adds labels with constant values. Registerers with the same
  * label names share their metrics, as in `ring_members{name="a"}` and `ring_members{name="b"}`. `reset` of a gauge
- * deletes only the series that were made through this registerer.
+ * deletes only the series that were made through this registerer. If a metric has a label of its own with the name of a
+ * constant one, its own gets the prefix `exported_`, as in Prometheus.
  */
 export function withMetricPrefix(
   metrics: Registerer | PromRegistry,
@@ -30,48 +31,64 @@ export function withMetricPrefix(
   const lower = <L extends string>(spec: MetricSpec<L>): MetricSpec<string> => ({
     name: prefix + spec.name,
     help: spec.help,
-    labels: [...names, ...(spec.labels ?? [])],
+    labels: [...names, ...(spec.labels ?? []).map((label) => freeName(label, constLabels))],
   });
   return {
-    counter: (spec) => wrapCounter(inner.counter(lower(spec)), constLabels),
+    counter: (spec) => wrapCounter(inner.counter(lower(spec)), labellerOf(spec, constLabels)),
     gauge: (spec) => {
       const { collect, signal, aggregator } = spec;
+      const labelled = labellerOf(spec, constLabels);
       const series = new Map<string, Labels<string>>();
       const gauge = inner.gauge<string>({
         ...lower(spec),
         aggregator,
         ...(signal && { signal }),
-        ...(collect && { collect: (below) => collect(wrapGauge(below, constLabels, series)) }),
+        ...(collect && { collect: (below) => collect(wrapGauge(below, labelled, series)) }),
       });
-      return wrapGauge(gauge, constLabels, series);
+      return wrapGauge(gauge, labelled, series);
     },
     histogram: (spec) =>
       wrapHistogram(
         inner.histogram({ ...lower(spec), ...(spec.buckets && { buckets: spec.buckets }) }),
-        constLabels,
+        labellerOf(spec, constLabels),
       ),
   };
 }
 
 type ConstLabels = Readonly<Record<string, string>>;
+/** Gives all labels of a series, from the values of the metric's own. */
+type Labeller = (values?: Labels<string>) => Labels<string>;
 
-function wrapCounter<L extends string>(inner: Counter<string>, fixed: ConstLabels): Counter<L> {
+function freeName(label: string, fixed: ConstLabels): string {
+  return Object.hasOwn(fixed, label) ? freeName(`exported_${label}`, fixed) : label;
+}
+
+function labellerOf({ labels }: MetricSpec<string>, fixed: ConstLabels): Labeller {
+  if (!labels?.some((label) => Object.hasOwn(fixed, label)))
+    return (values) => (values === undefined ? fixed : { ...fixed, ...values });
+  return (values = {}) => {
+    const own = Object.entries(values).map(([label, value]) => [freeName(label, fixed), value]);
+    return { ...fixed, ...Object.fromEntries(own) };
+  };
+}
+
+function wrapCounter<L extends string>(inner: Counter<string>, labelled: Labeller): Counter<L> {
   return {
     inc: labelsFirst(
-      (by) => inner.labels(fixed).inc(by),
-      (values, n) => inner.labels({ ...fixed, ...values }).inc(n),
+      (by) => inner.labels(labelled()).inc(by),
+      (values, n) => inner.labels(labelled(values)).inc(n),
     ),
-    labels: (values) => inner.labels({ ...fixed, ...values }),
+    labels: (values) => inner.labels(labelled(values)),
   };
 }
 
 function wrapHistogram<L extends string>(
   inner: Histogram<string>,
-  fixed: ConstLabels,
+  labelled: Labeller,
 ): FullHistogram<L> {
   return withTimer({
-    observe: (value) => inner.labels(fixed).observe(value),
-    labels: (values) => inner.labels({ ...fixed, ...values }),
+    observe: (value) => inner.labels(labelled()).observe(value),
+    labels: (values) => inner.labels(labelled(values)),
   });
 }
 
@@ -112,11 +129,11 @@ function withDec(inner: Gauge<string>): FullGauge<string> & Timed {
 /** `series` has what was made through this registerer, so that `reset` does not touch the series of others. */
 function wrapGauge<L extends string>(
   inner: Gauge<string>,
-  fixed: ConstLabels,
+  labelled: Labeller,
   series: Map<string, Labels<string>>,
 ): FullGauge<L> {
   const at = (values: Labels<string>): Gauge => {
-    const all = { ...fixed, ...values };
+    const all = labelled(values);
     const gauge = inner.labels(all);
     series.set(JSON.stringify(all), all);
     return gauge;
@@ -126,7 +143,7 @@ function wrapGauge<L extends string>(
     inc: (by) => at({}).inc(by),
     labels: (values) => at(values),
     remove: (values) => {
-      const all = { ...fixed, ...values };
+      const all = labelled(values);
       series.delete(JSON.stringify(all));
       inner.remove(all);
     },

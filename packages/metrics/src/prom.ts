@@ -1,6 +1,5 @@
-import type { Registry } from 'prom-client';
 import type { FullRegisterer } from './registerer.ts';
-import { registererOf } from './registry.ts';
+import { type PromRegistry, registererOf } from './registry.ts';
 
 /** A page of metrics in the text format that Prometheus scrapes. */
 export interface Exposition {
@@ -9,16 +8,20 @@ export interface Exposition {
 }
 
 /** All metrics of a prom-client registry as text. Calls `collect` of all gauges first. */
-export async function exposition(registry: Registry): Promise<Exposition> {
+export async function exposition(registry: {
+  readonly contentType: string;
+  metrics(): Promise<string>;
+}): Promise<Exposition> {
   return { contentType: registry.contentType, body: await registry.metrics() };
 }
 
 /**
- * A registerer that keeps its metrics in a prom-client registry. All registerers of one registry share their metrics.
+ * A registerer that keeps its metrics in a registry of prom-client or `@prometheus-io/client`.
+ * All registerers of one registry share their metrics.
  * Besides the errors of every registerer, it throws a `MetricError` for a name that the program has
  * registered with prom-client directly.
  */
-export function promRegisterer(registry: Registry): FullRegisterer {
+export function promRegisterer(registry: PromRegistry): FullRegisterer {
   // For a registry, the result is always this package's own.
   return registererOf(registry) as FullRegisterer;
 }

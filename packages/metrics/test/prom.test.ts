@@ -201,3 +201,17 @@ test('resetMetrics() resets counters, and leaves gauges as they are', async () =
   registry.resetMetrics();
   expect(await linesOf(registry)).toEqual(['sent_total 0', 'limit 3', 'info{name="a"} 1']);
 });
+
+test("a metric's label that clashes with a constant one gets the prefix exported_", async () => {
+  const registry = new Registry();
+  const metrics = withMetricPrefix(registry, '', { member: 'a', name: 'shop' });
+  const spec = (name) => ({ name, help: 'A test.', labels: ['member'] });
+  metrics.counter(spec('c')).labels({ member: 'b' }).inc();
+  metrics.histogram(spec('h')).labels({ member: 'b' }).observe(1);
+  metrics.gauge({ ...spec('g'), collect: (gauge) => gauge.labels({ member: 'b' }).set(1) });
+  withMetricPrefix(metrics, '', { name: 'ring' }).counter({ name: 'n', help: 'A test.' }).inc();
+  const text = await registry.metrics();
+  for (const name of ['c', 'h_count', 'g'])
+    expect(text).toContain(`${name}{member="a",name="shop",exported_member="b"} 1`);
+  expect(text).toContain('n{member="a",name="shop",exported_name="ring"} 1');
+});
