@@ -304,12 +304,20 @@ test('a join costs each member a few copies of one entry, K-83', async () => {
   expect((network.totalTraffic().sentBytes - before) / 12).toBeLessThan(4000);
 });
 
+test('broadcast heartbeats are in time among members without the codec, K-83', async () => {
+  const { grow, measure } = vectorCluster();
+  await grow(9, { ring: false, store: { codecs: [] } });
+  await grow(3, { ring: { heartbeats: 'broadcast' } });
+  expect((await measure(60_000)).ageMs).toBeLessThanOrEqual(CALM_AGE_MS);
+});
+
 test('a push/pull carries heartbeats without their entries, K-82', async () => {
   const gossip = { gossipNodes: 0, probeIntervalMs: 0, pushPullIntervalMs: 3000 };
-  const { ageMs, bytesPerS } = await idle(2, {
-    store: { gossip },
-    ring: { heartbeats: 'broadcast' },
-  });
+  const { grow, all, measure } = vectorCluster();
+  await grow(2, { store: { gossip }, ring: { heartbeats: 'broadcast' } });
+  // Without gossip and without direct messages, only a push/pull can carry a heartbeat.
+  for (const { kv } of all) kv.memberlist.sendBestEffort = () => {};
+  const { ageMs, bytesPerS } = await measure(60_000);
   expect(ageMs).toBeLessThanOrEqual(6000);
   expect(bytesPerS).toBeLessThan(300);
 });

@@ -1,5 +1,4 @@
 import { assertNever } from '@ml/runtime';
-import type { Publication } from '../store/publisher.ts';
 
 /**
  * How a member passes on a change of a ring:
@@ -12,7 +11,7 @@ export type Route = 'none' | 'direct' | 'broadcast' | 'both';
 
 /** What the route of a change depends on. */
 export interface RingChange {
-  readonly via: Exclude<Publication['via'], 'vector'>;
+  readonly via: 'cas' | 'gossip' | 'direct' | 'push_pull';
   /** Whether this member had no copy of the ring before. */
   readonly isFirstCopy: boolean;
   /** Whether vectors can list all changed items. They list no tombstones, so a member that missed one would not notice. */
@@ -32,7 +31,7 @@ export function routeOf(change: RingChange): Route {
   const { via, vectors, isListable } = change;
   switch (via) {
     case 'cas':
-      if (!(isListable && vectors?.hasWriter)) return change.isHeartbeat() ? 'broadcast' : 'both';
+      if (!(isListable && vectors?.hasWriter)) return 'both';
       return change.isHeartbeat() && !vectors.isContested ? 'none' : 'direct';
     case 'gossip':
       // The author has chosen a broadcast, which must reach everybody.

@@ -48,6 +48,8 @@ export class Vectors implements Disposable {
   readonly #channel: SyncChannel;
   readonly #peers: SyncPeers;
   readonly #announcer: Announcer;
+  /** For heartbeats that no vector carries. They must not use up the rate limit of other changes, and are not repeated. */
+  readonly #heartbeatAnnouncer: Announcer;
   readonly #gossipers = new Map<string, VectorGossiper>();
   #repairs = 0;
   #hasWarned: boolean = false;
@@ -59,6 +61,7 @@ export class Vectors implements Disposable {
     this.#channel = channel;
     this.#peers = new SyncPeers(options.runtime, parts.memberlist);
     this.#announcer = new Announcer(options.runtime.clock, this.#peers, channel);
+    this.#heartbeatAnnouncer = new Announcer(options.runtime.clock, this.#peers, channel);
     channel.handle(VECTOR_FIELD, (packet) => this.#onMessage(decodeVectorMessage(packet)));
   }
 
@@ -115,7 +118,7 @@ export class Vectors implements Disposable {
     const pair = this.#pairOf(change);
     if (pair === undefined) return false;
     if (route === 'direct') return this.#announcer.announce(encodeDirectPair(pair));
-    this.#announcer.announce(pair);
+    (ringChange.isHeartbeat() ? this.#heartbeatAnnouncer : this.#announcer).announce(pair);
     return false;
   }
 
