@@ -55,6 +55,7 @@ export function fuzzStore(_input: Uint8Array, random: Random): void {
     queued: none,
     queuedBytes: none,
     keys: none,
+    fillRatio: none,
     members: none,
     healthScore: none,
     joinState: () => 'joined',

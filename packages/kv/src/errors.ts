@@ -166,21 +166,22 @@ export class HandoverError extends MlError<'ML_KV_HANDOVER'> {
   }
 }
 
-/** The store is closed, or could not start; then `cause` says why. */
+/** The store is closed, has left its cluster, or could not start; then `cause` says why. */
 export class KvClosedError extends MlError<'ML_KV_CLOSED'> {
-  constructor(options?: ErrorOptions) {
-    super('ML_KV_CLOSED', 'the key-value store is closed', options);
+  constructor(options?: ErrorOptions, message = 'the key-value store is closed') {
+    super('ML_KV_CLOSED', message, options);
   }
 }
 
 /**
  * The store is at its limit of keys or bytes, and the write would add a key or enlarge a value. Nothing was changed. Peers
- * that invent keys can cause it.
+ * that invent keys can cause it. Counters get this error a little earlier, to leave room for rings.
  */
 export class StoreFullError extends MlError<'ML_KV_STORE_FULL'> {
   constructor(
     key: string,
     limits: number | { readonly maxKeys: number; readonly maxBytes: number },
+    codecId?: string,
   ) {
     const held =
       typeof limits === 'number'
@@ -188,7 +189,9 @@ export class StoreFullError extends MlError<'ML_KV_STORE_FULL'> {
         : `${limits.maxKeys} keys or ${limits.maxBytes} bytes`;
     super(
       'ML_KV_STORE_FULL',
-      `key ${JSON.stringify(key)} was not stored: the store already holds ${held}; delete some keys, or raise maxKeys or maxBytes`,
+      codecId === 'counter'
+        ? `counter ${JSON.stringify(key)} was not changed: of the store's ${held}, only the reserve for rings is left. A counter grows with each process that changes it: delete unused counters, and replace old ones with new keys`
+        : `key ${JSON.stringify(key)} was not stored: the store already holds ${held}; delete some keys, or raise maxKeys or maxBytes`,
     );
   }
 }

@@ -56,6 +56,7 @@ interface KvFigures {
   queued(queue: QueueName): number;
   queuedBytes(): number;
   keys(): number;
+  fillRatio(): number;
   members(): number;
   healthScore(): number;
   /** 1 or 0. K-44 */
@@ -129,6 +130,13 @@ export function kvMetrics({ registerer, figures, signal }: KvMetricsOptions): Kv
     figures.healthScore,
     'max',
   );
+  registerer.gauge({
+    name: 'ml_kv_store_fill_ratio',
+    aggregator: 'max',
+    help: 'How full the store is: its keys as a share of maxKeys, or its bytes as a share of maxBytes, whichever is more.',
+    signal,
+    collect: (g) => g.set(figures.fillRatio()),
+  });
   registerer.gauge({
     name: 'ml_cluster_isolated',
     aggregator: 'max',

@@ -10,7 +10,7 @@ interface Wait {
  * A PN-counter that all members can change concurrently. Unlike with a CAS, no change overwrites another.
  *
  * What a process added in the last second before a crash may be lost. Each process that ever changed the counter takes
- * about 50 bytes in its value. Delete the key to reset the counter and free them.
+ * about 56 bytes in its value. Delete the key to reset the counter and free them.
  */
 export class SharedCounter {
   readonly #client: KvClient<CounterShares>;
@@ -25,7 +25,9 @@ export class SharedCounter {
   }
 
   /**
-   * Adds an integer, which may be negative. Other members usually see it within a second.
+   * Adds an integer, which may be negative. Other members usually see it within a second. After `leave()` has resolved,
+   * the call only changes this member's copy, and logs a warning.
+   * @throws {StoreFullError} when this process's share would not fit in the store, beside the reserve for rings
    * @throws {KeyDeletedError} when the counter was deleted recently
    */
   async add(amount = 1, wait?: Wait): Promise<void> {

@@ -28,7 +28,7 @@ const MAX_WAIT_MS = 2000;
 /** If one peer lacks this many items, gossip has lost a burst, and further peers get our state too. */
 const BURST_ITEMS = 256;
 const BURST_PEERS = 5;
-const WHAT = 'the handover';
+const WHAT = 'the handover of the store';
 
 type Snapshot = ReturnType<KvStore['shared']>;
 

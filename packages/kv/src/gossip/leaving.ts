@@ -3,13 +3,14 @@ import { type ShutdownBudget, sleep, type Timers } from '@ml/runtime';
 import type { HandoverError } from '../errors.ts';
 import type { KvStore } from '../store/store.ts';
 import { VALUES_KEY } from '../values/codec.ts';
+import type { MemberValues } from '../values/member-values.ts';
 import { handOver } from './handover.ts';
 import type { AllKvOptions } from './options.ts';
 
 /** How often a leaving member checks whether its changes are sent. */
 const FLUSH_POLL_MS = 50;
 
-/** The time for the rings of a store that is disposed of, and for its whole leave. */
+/** Limits for `await using`: rings get `drainMs` to stop, and the whole leave gets `limitMs`. */
 export const QUICK_LEAVE = { drainMs: 1000, limitMs: 1500 } as const;
 
 interface LeavingParts {
@@ -19,8 +20,7 @@ interface LeavingParts {
   readonly budget: () => ShutdownBudget | undefined;
   /** With these, the leave is sent to all members at once instead of gossiped, and needs none of the runtime's timers. */
   readonly quickTimers: Timers | undefined;
-  /** Whether there are plain values, and no file for them. */
-  readonly wouldLoseValues: () => boolean;
+  readonly values: Pick<MemberValues, 'wouldBeLost' | 'warnIfLost'>;
   /** Whether other members may be running although this one knows of none. */
   readonly mayBePartitioned: () => boolean;
 }
@@ -63,12 +63,14 @@ export async function leaveCluster(
       'values may be lost: they could not be handed over before leaving',
     );
   }
+  // Peers that have not confirmed the values in time may hold them nonetheless.
+  if (!hasPeers && err?.keys.includes(VALUES_KEY)) parts.values.warnIfLost();
   return err;
 }
 
 /** Whether a key holds something that ends with the store. Values with heartbeats, such as rings, are rebuilt by their writers. */
-function hasData({ store, wouldLoseValues }: LeavingParts, key: string): boolean {
-  if (key === VALUES_KEY) return wouldLoseValues();
+function hasData({ store, values }: LeavingParts, key: string): boolean {
+  if (key === VALUES_KEY) return values.wouldBeLost;
   const entry = store.get(key);
   return entry?.deleted === false && store.codecs.get(entry.codecId).heartbeats === undefined;
 }

@@ -73,6 +73,11 @@ export class Lifecycle implements Availability {
   }
 
   closedError(): KvClosedError {
+    if (this.#state.type === 'stopping')
+      return new KvClosedError(
+        {},
+        'the key-value store has left its cluster, or is leaving: make this call before leave() or shutdown()',
+      );
     return new KvClosedError(this.#state.type === 'failed' ? { cause: this.#state.error } : {});
   }
 }

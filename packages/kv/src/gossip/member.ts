@@ -93,6 +93,7 @@ export class KvMember {
         queued: (queue) => this.store.broadcasts.size(queue),
         queuedBytes: () => this.store.broadcasts.bytes,
         keys: () => this.store.size,
+        fillRatio: () => this.store.fillRatio(),
         members: () => this.#memberlist?.memberCount ?? 0,
         healthScore: () => this.#memberlist?.healthScore ?? 0,
         joinState: () => this.joins.state.type,
@@ -407,16 +408,14 @@ export class KvMember {
       budget: () => this.#budget,
       closed: this.lifecycle.closed,
       quickTimers: this.#quickTimers,
-      wouldLoseValues: () => this.values.wouldBeLost,
+      values: this.values,
       mayBePartitioned: () =>
         this.#lastDeparture === 'died' ||
         (this.#lastDeparture === undefined &&
           this.joins.failures.length > 0 &&
           !this.joins.isProvenAlone),
     };
-    const error = await leaveCluster(parts, this.#options);
-    if (error?.keys.includes(VALUES_KEY)) this.values.warnIfLost();
-    return error;
+    return await leaveCluster(parts, this.#options);
   }
 
   async #close(last: KvState): Promise<void> {

@@ -280,7 +280,8 @@ export class MemberlistKv implements AsyncDisposable {
 
   /**
    * Takes its instances out of their rings, leaves the cluster, and waits until remaining members hold all that was written
-   * until then. If they do not within the timeouts, it logs a warning. Clients and lookups keep working until {@link close}.
+   * until then. If they do not within the timeouts, it logs a warning. Reads and lookups keep working until {@link close}.
+   * After the leave, a write of plain values rejects. `counter.add()` and `cas()` resolve, but log a warning and are not gossiped.
    * A second call waits for the first.
    * @param options.strict whether to reject in that case, and also as the last member. Default false: it never rejects.
    * @throws {HandoverError | KvClosedError}

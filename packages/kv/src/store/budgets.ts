@@ -10,6 +10,12 @@ const SLACK_SHARE = 1 / 16;
 const SLACK_BYTES = 32;
 /** Near the limit, changed values are measured whenever the changes add up to this share of it. Measuring encodes them. */
 const UNMEASURED_SHARE = 1 / 16;
+/** The shares of the bytes and of the keys that are reserved for rings. */
+const RESERVED_BYTES = 1 / 16;
+const RESERVED_KEYS = 1 / 100;
+
+/** Counters only grow, so they get less room than other values. A ring that cannot grow splits, so rings get more. */
+export type ValueKind = 'counter' | 'ring' | 'other';
 
 export interface BudgetLimits {
   /** Keys that the store may hold. */
@@ -41,6 +47,7 @@ interface Sender {
 }
 
 interface Holding {
+  readonly kind: ValueKind;
   /** Who brought the key; `undefined` if it belongs to a program of this member. */
   sender: Sender | undefined;
   /** Position among the keys of the sender. */
@@ -60,6 +67,9 @@ interface Holding {
 export class Budgets {
   readonly #options: BudgetsOptions;
   readonly #holdings = new Map<string, Holding>();
+  readonly #rings = new Set<Holding>();
+  /** The keys that have changed since they were measured. */
+  readonly #changed = new Map<string, Holding>();
   readonly #senders = new Map<string, Sender>();
   /** Senders that are over their budget. */
   readonly #over = new Set<Sender>();
@@ -71,14 +81,43 @@ export class Budgets {
     this.#options = options;
   }
 
+  /** The measured size of the store, and its limits. */
+  get usage(): Record<'keys' | 'maxKeys' | 'bytes' | 'maxBytes', number> {
+    const { maxKeys, maxBytes } = this.#options;
+    return { keys: this.#holdings.size, maxKeys, bytes: this.#bytes, maxBytes };
+  }
+
+  /** An upper bound of {@link fillRatio} that measures nothing. */
+  get maxFillRatio(): number {
+    return this.#ratio(this.#holdings.size, this.#bytes + this.#changedBytes);
+  }
+
+  /** How full the store is, by keys or by bytes, whichever is more. The bytes can be a sixteenth too low. */
+  fillRatio(): number {
+    if (this.#changedBytes > this.#bytes * UNMEASURED_SHARE) this.#measureChanged();
+    return this.#ratio(this.#holdings.size, this.#bytes);
+  }
+
+  /** Whether a key can be added, or grow by `bytes`, without using the reserve for rings. */
+  fitsBesideReserve(key: string, bytes: number): boolean {
+    const { maxKeys, maxBytes } = this.#options;
+    const freeKeys = maxKeys * (1 - RESERVED_KEYS) - this.#holdings.size;
+    if (freeKeys <= 0 && !this.#holdings.has(key)) return false;
+    const limit = maxBytes * (1 - RESERVED_BYTES) - bytes;
+    if (this.#bytes + this.#changedBytes > limit) this.#measureChanged();
+    return this.#bytes <= limit;
+  }
+
   /** Whether there is room for a new key; if so, it is counted. */
-  admit(key: string, bytes: number, from: Source): boolean {
+  admit(key: string, bytes: number, from: Source, kind: ValueKind): boolean {
     const source = this.#options.isWatched(key) ? undefined : from;
     this.#measureIfDue(bytes);
-    if (!this.#makeRoom(1, bytes, source)) return false;
+    if (!this.#makeRoom(1, bytes, source, kind)) return false;
     const sender = source && this.#senderOf(source.ip);
     const at = sender === undefined ? 0 : sender.keys.push(key) - 1;
-    this.#holdings.set(key, { sender, at, bytes: 0, changedBytes: 0, ceiling: undefined });
+    const holding = { kind, sender, at, bytes: 0, changedBytes: 0, ceiling: undefined };
+    this.#holdings.set(key, holding);
+    if (kind === 'ring') this.#rings.add(holding);
     this.resize(key, bytes);
     return true;
   }
@@ -102,6 +141,7 @@ export class Budgets {
     if (holding.ceiling === undefined || before + bytes <= holding.ceiling) {
       holding.changedBytes += bytes;
       this.#changedBytes += bytes;
+      this.#changed.set(key, holding);
       return true;
     }
     const after = measure() ?? before + bytes;
@@ -116,6 +156,7 @@ export class Budgets {
     if (holding === undefined) return;
     this.#changedBytes -= holding.changedBytes;
     holding.changedBytes = 0;
+    this.#changed.delete(key);
     // Other keys may take the room that this one has freed.
     holding.ceiling &&= Math.min(holding.ceiling, withSlack(bytes));
     const growth = bytes - holding.bytes;
@@ -139,13 +180,20 @@ export class Budgets {
     this.#bytes -= holding.bytes;
     this.#changedBytes -= holding.changedBytes;
     this.#holdings.delete(key);
+    this.#changed.delete(key);
+    this.#rings.delete(holding);
   }
 
   /** Makes room for a value to grow to `bytes`. False if there is none, or if making it has evicted this key. */
   #liftCeiling(key: string, holding: Holding, bytes: number, from: Source): boolean {
     if (from === undefined) this.keep(key);
     const isOwn = holding.sender === undefined || this.#options.isWatched(key);
-    const hasRoom = this.#makeRoom(0, bytes - holding.bytes, isOwn ? undefined : from);
+    const hasRoom = this.#makeRoom(
+      0,
+      bytes - holding.bytes,
+      isOwn ? undefined : from,
+      holding.kind,
+    );
     if (!hasRoom || !this.#holdings.has(key)) return false;
     holding.ceiling = undefined;
     return true;
@@ -153,21 +201,31 @@ export class Budgets {
 
   /** Measures the changed values, if they may have left no room for `bytes` more. */
   #measureIfDue(bytes: number): void {
-    const { maxBytes, measure } = this.#options;
-    if (this.#changedBytes <= maxBytes * UNMEASURED_SHARE) return;
-    if (this.#fits(0, this.#changedBytes + bytes)) return;
-    for (const [key, holding] of this.#holdings) {
-      if (holding.changedBytes === 0) continue;
-      this.resize(key, measure(key) ?? holding.bytes + holding.changedBytes);
-    }
+    if (this.#changedBytes <= this.#options.maxBytes * UNMEASURED_SHARE) return;
+    if (!this.#fits(0, this.#changedBytes + bytes)) this.#measureChanged();
+  }
+
+  #measureChanged(): void {
+    for (const [key, { bytes, changedBytes }] of this.#changed)
+      this.resize(key, this.#options.measure(key) ?? bytes + changedBytes);
+  }
+
+  /** Rings get their reserve even in a full store, which concurrent writers or members of an older release can cause. */
+  #fitsInReserve(keys: number, bytes: number): boolean {
+    const { maxKeys, maxBytes } = this.#options;
+    if (this.#rings.size + keys > Math.ceil(maxKeys * RESERVED_KEYS)) return false;
+    const total = [...this.#rings].reduce((sum, ring) => sum + ring.bytes, bytes);
+    return total <= maxBytes * RESERVED_BYTES;
   }
 
   /**
    * Evicts keys of senders over their budget until there is room for `keys` more keys with `bytes` bytes. False if that is
    * not possible. Large values of peers and values in full states evict nothing: otherwise members would exchange the keys of
-   * a flood forever.
+   * a flood forever. Nor do counters, since the victim would be the counts of another one.
    */
-  #makeRoom(keys: number, bytes: number, from: Source): boolean {
+  #makeRoom(keys: number, bytes: number, from: Source, kind: ValueKind): boolean {
+    if (kind === 'counter') return this.#fits(keys, bytes);
+    if (kind === 'ring' && this.#fitsInReserve(keys, bytes)) return true;
     const { maxBytes, maxSenderPercent, isWatched, evict } = this.#options;
     const isSmall = bytes * 100 <= maxBytes * maxSenderPercent;
     const mayEvict = from === undefined ? bytes <= maxBytes : from.via === 'gossip' && isSmall;
@@ -199,7 +257,7 @@ export class Budgets {
 
   #fits(keys: number, bytes: number): boolean {
     const { maxKeys, maxBytes } = this.#options;
-    return this.#holdings.size + keys <= maxKeys && this.#bytes + bytes <= maxBytes;
+    return (keys === 0 || this.#holdings.size + keys <= maxKeys) && this.#bytes + bytes <= maxBytes;
   }
 
   #senderOf(ip: string): Sender {
@@ -235,8 +293,12 @@ export class Budgets {
 
   /** The share of the store that a sender fills, by keys or by bytes, whichever is more. */
   #share({ keys, bytes }: Sender): number {
+    return this.#ratio(keys.length, bytes);
+  }
+
+  #ratio(keys: number, bytes: number): number {
     const { maxKeys, maxBytes } = this.#options;
-    return Math.max(keys.length / maxKeys, bytes / maxBytes);
+    return Math.max(keys / maxKeys, bytes / maxBytes);
   }
 }
 

@@ -1,14 +1,19 @@
 import { MlError, type Runtime, synchronous } from '@ml/runtime';
 import type { Codec, OnSkipped } from '../codecs/codec.ts';
+import { counterCodec } from '../codecs/counter.ts';
 import { joinPairs } from '../codecs/full-state.ts';
 import type { Heartbeat } from '../codecs/heartbeats.ts';
-import { decodeKeyValuePair, type KeyValuePair } from '../codecs/key-value-pair.ts';
+import {
+  decodeKeyValuePair,
+  encodeKeyValuePair,
+  type KeyValuePair,
+} from '../codecs/key-value-pair.ts';
 import type { AnyMergeable, Mergeable } from '../codecs/mergeable.ts';
 import { CodecRegistry } from '../codecs/registry.ts';
 import { CasMergeError, CodecMismatchError, KeyDeletedError, StoreFullError } from '../errors.ts';
 import type { Via } from '../metrics.ts';
 import type { Broadcasts } from './broadcasts.ts';
-import { type BudgetLimits, Budgets, type Source } from './budgets.ts';
+import { type BudgetLimits, Budgets, type Source, type ValueKind } from './budgets.ts';
 import {
   type Change,
   Entries,
@@ -17,6 +22,7 @@ import {
   type Write,
   type WriteResult,
 } from './entries.ts';
+import { FillWarning } from './fill-warning.ts';
 import { History } from './history.ts';
 import { Outbox } from './outbox.ts';
 import { Publisher, type PublisherOptions } from './publisher.ts';
@@ -24,6 +30,9 @@ import { StateCache } from './state-cache.ts';
 import { TombstoneMetrics } from './tombstone-metrics.ts';
 import { refuseAsyncUpdate } from './update.ts';
 import { Watchers } from './watchers.ts';
+
+/** About what a process adds to a counter with its first change. */
+const COUNTER_SHARE_BYTES = 56;
 
 /** `skipped`: there was nothing to write. After `conflict` and `unchanged` nothing was stored either. */
 export type CasResult = 'stored' | 'skipped' | 'conflict' | 'unchanged';
@@ -83,6 +92,7 @@ export class KvStore {
   readonly #options: KvStoreOptions;
   readonly #entries: Entries;
   readonly #budgets: Budgets;
+  readonly #fillWarning: FillWarning;
   readonly #publisher: Publisher;
   readonly #written = new Set<string>();
   readonly #tombstones: TombstoneMetrics;
@@ -107,6 +117,7 @@ export class KvStore {
       },
       evict: (key) => this.#evict(key),
     });
+    this.#fillWarning = new FillWarning(this.#budgets, options.runtime.log);
     this.#entries = new Entries({
       ...options,
       now: () => options.runtime.clock.now(),
@@ -118,6 +129,11 @@ export class KvStore {
   /** Number of keys, deleted ones included. */
   get size(): number {
     return this.#entries.size;
+  }
+
+  /** As {@link Budgets.fillRatio}. */
+  fillRatio(): number {
+    return this.#budgets.fillRatio();
   }
 
   get(key: string): Entry | undefined {
@@ -176,6 +192,9 @@ export class KvStore {
     if (next === undefined || next === current) return 'skipped';
     refuseAsyncUpdate(key, next);
     this.#refuseDeleted(key);
+    const addsShare = codec.id === counterCodec.id && !this.#written.has(key);
+    if (addsShare && !this.#budgets.fitsBesideReserve(key, COUNTER_SHARE_BYTES))
+      throw new StoreFullError(key, this.#options, codec.id);
     let result: WriteResult;
     let encoded: Uint8Array | undefined;
     try {
@@ -186,8 +205,7 @@ export class KvStore {
       result = this.#entries.write(write, version, this.#now(), {
         check: (change) => synchronous(stored.check?.(change), "the codec's check()"),
         // The first value is not merged with anything: only encoding shows whether it is of the right type.
-        admit: () =>
-          this.#budgets.admit(key, this.codecs.encode(codec.id, value).length, undefined),
+        admit: () => this.#admitOwn(write),
         admitChange: (change) => {
           encoded = this.encode(key, change.entry, change.value);
           return this.#admitChange(change, encoded, undefined);
@@ -203,11 +221,12 @@ export class KvStore {
         if (!this.#written.has(key)) this.#noteWrite(result.change, encoded);
         this.outbox.noteOwnChange(key);
         this.#publisher.publish(result.change, before, 'cas', encoded);
+        this.#fillWarning.check();
         return 'stored';
       case 'codecMismatch':
         throw new CodecMismatchError(key, result.storedCodecId, codec.id);
       case 'full':
-        throw new StoreFullError(key, this.#options);
+        throw new StoreFullError(key, this.#options, codec.id);
       case 'unchanged':
         if (codec.skipUnchanged === true) return 'skipped';
         // The first value of a key was empty.
@@ -256,7 +275,8 @@ export class KvStore {
       this.#options.onReceived?.(pair.key, value);
       result = this.#entries.write(writeOf(pair, value), 0, this.#now(), {
         check: () => {},
-        admit: () => this.#budgets.admit(pair.key, bytes.length, received),
+        admit: () =>
+          this.#budgets.admit(pair.key, bytes.length, received, this.#kindOf(pair.codec)),
         admitChange: (change) => {
           encoded = encode(change);
           const isAdmitted = this.#admitChange(change, encoded, received);
@@ -275,6 +295,7 @@ export class KvStore {
       }
       const via = received.isDirect ? 'direct' : received.via;
       this.#publisher.publish(change, stored, via, encoded ?? encode(change));
+      this.#fillWarning.check();
     }
     return result;
   }
@@ -314,7 +335,7 @@ export class KvStore {
     const write = { key, value, codecId, deleted: false, updateUnixMs: undefined };
     const { type } = this.#entries.write(write, 0, this.#now(), {
       check: () => {},
-      admit: () => this.#budgets.admit(key, this.codecs.encode(codecId, value).length, undefined),
+      admit: () => this.#admitOwn(write),
       admitChange: () => true,
     });
     this.watchers.changed(key);
@@ -401,6 +422,25 @@ export class KvStore {
         this.outbox.queue('gossip', message, false),
       );
     }
+  }
+
+  /** Counts the whole pair, as the peers do that have to store it. */
+  #admitOwn({ key, codecId, value }: Write): boolean {
+    const encoded = this.codecs.encode(codecId, value);
+    const pair = {
+      key,
+      value: encoded,
+      codec: codecId,
+      deleted: false,
+      updateTimeMillis: undefined,
+    };
+    const bytes = encodeKeyValuePair(pair).length;
+    return this.#budgets.admit(key, bytes, undefined, this.#kindOf(codecId));
+  }
+
+  #kindOf(codecId: string): ValueKind {
+    if (codecId === counterCodec.id) return 'counter';
+    return this.codecs.get(codecId).heartbeats === undefined ? 'other' : 'ring';
   }
 
   #admitChange({ key, entry }: Change, encoded: Uint8Array | undefined, from: Source): boolean {

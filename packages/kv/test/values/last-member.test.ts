@@ -31,3 +31,24 @@ test.each([
     expect(cluster.log.lines.some(({ message }) => message.includes('may be lost'))).toBe(warns);
   },
 );
+
+test.each([
+  [0, true],
+  [3, false],
+])('beside %i silent peers, a leaver says that the values are lost: %s', async (count, isLost) => {
+  const cluster = new TestCluster();
+  const [leaver, ...peers] = await cluster.startMany(1 + count);
+  await cluster.settle(set(cluster, leaver));
+  await cluster.runtime.runFor(5000);
+  for (const { ip } of peers) cluster.network.kill(ip);
+  await cluster.settle(leaver.kv.shutdown({ timeoutMs: 3000 }));
+  const said = (text) => cluster.log.lines.some(({ message }) => message.includes(text));
+  expect([said('they are lost'), said('may be lost')]).toEqual([isLost, !isLost]);
+});
+
+test('a write after leave() says that the store has left', async () => {
+  const cluster = new TestCluster();
+  const node = await cluster.start();
+  await cluster.settle(node.kv.leave());
+  await expect(set(cluster, node)).rejects.toThrow('has left its cluster');
+});
