@@ -73,6 +73,8 @@ jobs:
       # Buildah and containerd refuse overlay storage on the container's own overlay file system.
       volumes:
         - /tmp/ml-kubernetes
+        # For modprobe, which needs the modules of the host's kernel.
+        - /lib/modules:/lib/modules:ro
     steps:
       - uses: actions/checkout@v5
         with:
@@ -95,6 +97,9 @@ jobs:
         with:
           micromamba-binary-path: /usr/local/bin/micromamba
           init-shell: none
+      - name: Load br_netfilter, without which node.sh finds no bridge sysctl
+        if: matrix.part == 'kubernetes'
+        run: apt-get update -qq && apt-get install -y -qq kmod && modprobe br_netfilter
       - name: Own the checkout, so that git accepts it
         run: chown -R "$(id -u)" .
       - run: .ci/run "$LEVEL" "$PART"
