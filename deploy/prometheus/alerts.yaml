@@ -6,15 +6,16 @@ groups:
     rules:
       # The verdict alerts take the best view: a node that is cut off, or has a wrong clock, sees failures that are not there.
       # A verdict that rests on assumed settings has no series, unless no setting could change it.
-      # They fire while a path fails, if it has done so for over one of the last three minutes. A crash loop would reset a `for`.
+      # They fire once a path has failed for over one of the last three minutes, and end 90 s after its last failure. So a crash
+      # loop, which would reset a `for`, pages once. ALERTS stands in for `keep_firing_for`, which older rulers refuse.
       - alert: MlWritesFail
         expr: |
-          min by (job, name) (
+          last_over_time((min by (job, name) (
             ml_product_failing_ratio{path="writes"} unless on (job, instance) (ml_cluster_isolated == 1 or ml_product_unreachable == 1)
-          ) > 0
-          and on (job) count_over_time(group by (job) (min by (job, name) (
+          ) > 0)[90s:15s])
+          and on (job) (ALERTS{alertname="MlWritesFail"} or count_over_time(group by (job) (min by (job, name) (
             ml_product_failing_ratio{path="writes"} unless on (job, instance) (ml_cluster_isolated == 1 or ml_product_unreachable == 1)
-          ) > 0)[3m:15s]) > 4
+          ) > 0)[3m:15s]) > 4)
         labels:
           severity: critical
         annotations:
@@ -23,12 +24,12 @@ groups:
 
       - alert: MlQueriesFail
         expr: |
-          min by (job, name) (
+          last_over_time((min by (job, name) (
             ml_product_failing_ratio{path="queries"} unless on (job, instance) (ml_cluster_isolated == 1 or ml_product_unreachable == 1)
-          ) == 1
-          and on (job) count_over_time(group by (job) (min by (job, name) (
+          ) == 1)[90s:15s])
+          and on (job) (ALERTS{alertname="MlQueriesFail"} or count_over_time(group by (job) (min by (job, name) (
             ml_product_failing_ratio{path="queries"} unless on (job, instance) (ml_cluster_isolated == 1 or ml_product_unreachable == 1)
-          ) == 1)[3m:15s]) > 4
+          ) == 1)[3m:15s]) > 4)
         labels:
           severity: critical
         annotations:
@@ -91,10 +92,22 @@ groups:
 
       # An observer that no member of its product answers cannot tell an outage from a firewall, so this alert takes over from
       # those on writes and queries. It lasts through the starts of a crash loop. Any other node must be alone for two minutes.
+      # An observer stays quiet while another of its job sees the product. Only observers of a product have ml_product_unchecked.
       - alert: MlNodeIsolated
         expr: |
-          (count_over_time((ml_product_unreachable == 1)[3m:15s]) > 4 and max_over_time(ml_product_unreachable[1m:15s]) == 1)
-            or (ml_cluster_isolated == 1 and ml_cluster_isolated offset 2m == 1 and min_over_time(ml_cluster_isolated[2m]) == 1)
+          (
+            max_over_time((
+              ml_product_unreachable == 1 unless on (job) (ml_product_unreachable == 0 and on (job, instance) ml_product_unchecked)
+            )[90s:15s])
+            and on (job, instance) (ALERTS{alertname="MlNodeIsolated"} or count_over_time((
+              ml_product_unreachable == 1 unless on (job) (ml_product_unreachable == 0 and on (job, instance) ml_product_unchecked)
+            )[3m:15s]) > 4)
+          ) or (
+            ml_cluster_isolated == 1 and ml_cluster_isolated offset 2m == 1 and min_over_time(ml_cluster_isolated[2m]) == 1
+            unless on (job, instance) (ml_product_unchecked and on (job) max_over_time((
+              ml_product_unreachable + ml_cluster_isolated == 0 and on (job, instance) ml_product_unchecked
+            )[90s:15s]))
+          )
         labels:
           severity: critical
         annotations:

@@ -20,12 +20,15 @@ const RECOVERY_MS = 120_000;
 const CRITICAL = 'ALERTS{alertstate="firing",severity="critical"}';
 const FAILING = 'ALERTS{alertstate="firing",alertname=~"Ml(Writes|Queries)Fail"}';
 
+const UNREPLICATED = 'microservices without replication';
+
 /** A layout with its observers, and what can happen to them. */
 async function open({ layout, seed, count, replicas }) {
   const { cluster, roles, hasService } = await deploy(layout, seed, [], replicas);
   const observers = [cluster.observer];
+  const flags = [`-product.behind-service=${hasService}`];
   if (count > 1) {
-    await cluster.observe({ flags: [`-product.behind-service=${hasService}`], keepsFormer: true });
+    await cluster.observe({ flags, keepsFormer: true });
     observers.push(cluster.observer);
   }
   const { steady, pods, services } = ALL_LAYOUTS[layout];
@@ -44,10 +47,33 @@ async function open({ layout, seed, count, replicas }) {
     answer,
     entrances: roles[services.writes[0]],
     random: seededRandom(seed).fork(layout),
-    isUp: () => Object.values(roles).every((ids) => ids.some((id) => running().includes(id))),
-    cut: () =>
+    roles,
+    isUp: () =>
+      Object.entries(roles).every(([role, ids]) =>
+        ids[role === 'ingester' && layout === UNREPLICATED ? 'every' : 'some']((id) =>
+          running().includes(id),
+        ),
+      ),
+    /** Leaves a pod of each role in the observers' memory, as a scale-down or a rollout does. */
+    addPast: async () => {
+      for (const [role, keys] of Object.entries({ ...steady, ...pods })) {
+        const id = role in steady ? `${role}-${roles[role].length}` : `${role}-5d8c7-x2k4b`;
+        await cluster.start([{ id }], keys);
+        await cluster.runFor(10_000);
+        await cluster.stop(id, { unregisters: true });
+      }
+    },
+    restartObserver: async () => {
+      await cluster.observe({ flags });
+      observers.splice(-1, 1, cluster.observer);
+    },
+    delayGossip: (latencyMs) => {
+      for (const { ip } of observers)
+        for (const pod of ips()) cluster.sim.network.setLink(pod, ip, latencyMs && { latencyMs });
+    },
+    cut: (which = observers) =>
       cluster.sim.network.partition(
-        observers.map(({ ip }) => ip),
+        which.map(({ ip }) => ip),
         ips(),
       ),
     crash: (ids) => {
@@ -108,45 +134,115 @@ const FAULTS = [
   { name: 'a firewall rejects everything', run: firewall(REFUSED, true), isCutOff: true },
 ];
 
+/** The only querier is down while something happens to the observers. */
+const withoutQuerier = (meanwhile) => async (world) => {
+  const { cluster, roles, crash, restart } = world;
+  crash(roles.querier);
+  await cluster.runFor(PAGE_MS);
+  await world.expectBlamed(roles.querier);
+  await meanwhile(world);
+  world.expectPage();
+  await restart(roles.querier);
+};
+
+async function latePings({ cluster, delayGossip }) {
+  // A packet crosses the link twice, for its connection and for its data.
+  delayGossip(1250);
+  await cluster.runFor(PAGE_MS);
+  delayGossip(undefined);
+}
+
+const ONE_OBSERVER_FAULTS = [
+  { name: 'pings are late', run: latePings },
+  { name: 'pings are late in an outage', run: withoutQuerier(latePings) },
+  {
+    name: 'the observer restarts in an outage',
+    run: withoutQuerier(({ cluster, restartObserver }) =>
+      restartObserver().then(() => cluster.runFor(PAGE_MS)),
+    ),
+  },
+];
+
+const TWO_OBSERVER_FAULTS = [
+  {
+    name: 'one observer is cut off',
+    run: async ({ cluster, observers, cut }) => {
+      using _cut = cut(observers.slice(0, 1));
+      await cluster.runFor(3 * PAGE_MS);
+    },
+  },
+  {
+    name: 'one ingester is in a crash loop',
+    run: async ({ cluster, random, crash, restart, expectBlamed }) => {
+      for (let round = 0; round < 6; round++) {
+        if (round > 0) await cluster.runFor(20_000 + random.int(30_000));
+        crash(['ingester-1']);
+        await cluster.runFor(15_000);
+        await expectBlamed(['ingester-1']);
+        await cluster.runFor(35_000 + random.int(10_000));
+        await restart(['ingester-1']);
+      }
+    },
+  },
+];
+
 /** Plays all faults in a random order. Returns the claims about alerts that do not hold. */
 async function play(history) {
   const world = await open(history);
   await using cluster = world.cluster;
   const scrapes = new Scrapes('ml-server');
-  const targets = new Map(world.observers.map(({ ip, metrics }) => [ip, metrics]));
   /** Whether requests worked at each scrape. */
   const requests = [];
   using _scraping = cluster.sim.runtime.timers.every(SCRAPE_MS, () => {
-    scrapes.take(targets);
+    scrapes.take(new Map(world.observers.map(({ ip, metrics }) => [ip, metrics])));
     requests.push(world.isUp());
   });
   const claims = [];
+  const misblamed = new Set();
+  if (history.faults) await world.addPast();
   await cluster.runFor(2 * SCRAPE_MS);
-  for (const { name, run, isCutOff } of world.random.shuffle(FAULTS)) {
+  for (const { name, run, isCutOff } of world.random.shuffle(history.faults ?? FAULTS)) {
     await cluster.runFor(world.random.int(SCRAPE_MS));
     const first = requests.length;
-    await run(world);
+    const claim = (text, alerts, from, to, fires) =>
+      claims.push({
+        text: `${name}: ${text}`,
+        expr: `max_over_time(${alerts}[${(to - from) * SCRAPE_MS + 1000}ms])`,
+        to,
+        fires,
+      });
+    await run({
+      ...world,
+      expectPage: () =>
+        claim('the page has ended', FAILING, requests.length - 1, requests.length - 1, true),
+      expectBlamed: async (ids) => {
+        const { action } = await cluster.view();
+        if (`${action?.ids}` !== `${ids}`)
+          misblamed.add(`${name}: the action names ${action?.ids}`);
+      },
+    });
     world.answer(world.all, undefined);
     await cluster.runFor(RECOVERY_MS);
     const last = requests.length - 1;
-    const claim = (text, alerts, from, to, fires) =>
-      claims.push({ text: `${name}: ${text}`, alerts, from, to, fires });
     const hasFailed = requests.slice(first).includes(false);
     if (hasFailed || isCutOff)
       claim('no page', CRITICAL, first, first + PAGE_MS / SCRAPE_MS - 1, true);
     if (!hasFailed) claim('a false page', isCutOff ? FAILING : CRITICAL, first, last, false);
+    const starts = `(group(${CRITICAL}) unless group(${CRITICAL} offset ${SCRAPE_MS}ms))`;
+    const pages = `count_over_time(${starts}[${(last - first) * SCRAPE_MS}ms:${SCRAPE_MS}ms])`;
+    claims.push({ text: `${name}: several pages`, expr: `${pages} > 1`, to: last, fires: false });
     claim('a page after the recovery', CRITICAL, last, last, false);
     // The rules look back, and one fault must not page for the next.
     await cluster.runFor(PAGE_MS - RECOVERY_MS);
   }
-  return broken(claims, scrapes);
+  return [...misblamed, ...broken(claims, scrapes)];
 }
 
 function broken(claims, scrapes) {
   const interval = `${SCRAPE_MS}ms`;
   // promtool quotes the expression of a failed test, with its comment.
-  const promql_expr_test = claims.map(({ text, alerts, from, to, fires }) => ({
-    expr: `group(max_over_time(${alerts}[${(to - from) * SCRAPE_MS + 1000}ms])) # ${text}`,
+  const promql_expr_test = claims.map(({ text, expr, to, fires }) => ({
+    expr: `group(${expr}) # ${text}`,
     eval_time: `${to * SCRAPE_MS}ms`,
     exp_samples: fires ? [{ labels: '{}', value: 1 }] : [],
   }));
@@ -168,6 +264,10 @@ const HISTORIES = [
   { layout: 'the only pod', seed: 2, count: 2, replicas: 1 },
   { layout: 'the only pod', seed: 1, count: 1, replicas: 1 },
   { layout: 'Pyroscope v1', seed: 4, count: 1, replicas: 1 },
+  ...Array.from({ length: 1 + ROUNDS }, (_, seed) => [
+    { layout: UNREPLICATED, seed, count: 1, replicas: 1, faults: ONE_OBSERVER_FAULTS },
+    { layout: UNREPLICATED, seed, count: 2, replicas: 1, faults: TWO_OBSERVER_FAULTS },
+  ]).flat(),
   ...Array.from({ length: ROUNDS }, (_, round) =>
     Object.keys(LAYOUTS).map((layout, at) => ({
       layout,
@@ -178,7 +278,7 @@ const HISTORIES = [
 ];
 
 test.each(HISTORIES)(
-  '$layout, history $seed, $count observers: outages page, and firewalls fail no requests',
+  '$layout, history $seed, $count observers: each outage pages once, and firewalls fail no requests',
   { timeout: 600_000 },
   async (history) => {
     expect(await play(history)).toEqual([]);

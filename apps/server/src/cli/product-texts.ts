@@ -5,6 +5,8 @@ import { chartOf, productIn } from '../products/product-file.ts';
 
 const FLAG = 'product.config';
 const MAX_SOURCES = 32;
+const HEADLESS =
+  'A Kubernetes Service does not answer while none of its pods is ready. For single binaries, name the headless Service instead, such as http://pyroscope-memberlist:4040';
 
 /** The YAML of one file or URL. */
 interface ProductText {
@@ -47,7 +49,11 @@ export function readProductTexts(
       errors.push(error);
     }
   }
-  if (read.length === 0 && errors[0] !== undefined) throw errors[0];
+  const [error] = errors;
+  if (read.length === 0 && error !== undefined) {
+    if (error.isUnanswered) error.message += `. ${HEADLESS}`;
+    throw error;
+  }
   const texts = read.length > 1 ? ofOneProduct(read) : read;
   const warnings = [
     ...errors.map(({ message }) => `${message}. Restart this node when it can be read`),

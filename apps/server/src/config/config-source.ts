@@ -14,6 +14,9 @@ const HEADER_VALUE = /^[!-~]{1,16384}$/;
 
 /** The file or URL of `-config.file` or `-product.config` cannot be read. `cause` says why. */
 export class ConfigFileError extends MlError<'ML_SERVER_CONFIG_FILE'> {
+  /** Whether the place is a URL at which no server has answered. */
+  readonly isUnanswered: boolean;
+
   constructor(flag: string, place: string, options: ErrorOptions) {
     const shown = redacted(place);
     const reason = errorMessage(options.cause).replaceAll(place, () => shown);
@@ -21,6 +24,8 @@ export class ConfigFileError extends MlError<'ML_SERVER_CONFIG_FILE'> {
     // The cause repeats the place, and causes are printed too.
     const isQuoted = reason !== errorMessage(options.cause);
     super('ML_SERVER_CONFIG_FILE', message, isQuoted ? {} : options);
+    this.isUnanswered =
+      isUrl(place) && URL.canParse(place) && !(options.cause instanceof RangeError);
   }
 }
 

@@ -70,7 +70,9 @@ export function issueCause({ kind, ids, detail }: Issue): string {
 /** What to do about it. An `action` on the same instances knows the whole cluster, and wins. */
 export function issueAdvice({ kind, ids }: Issue, action?: Action): string {
   if (action?.ids.some((id) => ids.includes(id)))
-    return [action.text, action.command ?? []].flat().join(' ');
+    return [action, ...(action.further ?? [])]
+      .flatMap(({ text, command }) => (command ? [text, command] : text))
+      .join(' ');
   const isOne = ids.length === 1;
   switch (kind) {
     case 'gone':

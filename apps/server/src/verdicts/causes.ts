@@ -60,11 +60,16 @@ function tooSmall({
   observed: { inspection },
   ring: { rules },
 }: ClusterSnapshot): readonly Cause[] {
-  if (rules.strategy.value !== 'quorum') return [];
-  const { needed, zones, instances } = inspection;
+  const isWritten = rules.strategy.value === 'quorum';
+  // Pyroscope asks its store-gateways by the rule for ingesters, although one replica has each block.
+  const isQueried =
+    rules.strategy.value === 'any' && rules.needs?.queries === 'quorum' && !rules.zones.value;
+  if (!isWritten && !isQueried) return [];
+  const { zones, instances } = inspection;
   const factor = rules.factor.value;
+  const needed = isWritten ? inspection.needed : Math.ceil(factor / 2);
   const lower = `or lower the replication factor${rules.factor.source === 'product-config' ? ` (${rules.factor.origin})` : ''}`;
-  const need = `With replication factor ${factor}, a write needs ${needed}`;
+  const need = `With replication factor ${factor}, a ${isWritten ? 'write' : 'query'} needs ${needed}`;
   if (instances.length < needed) {
     const cause = `There are too few instances. ${need}, and the ring has ${instances.length}.`;
     return [{ kind: 'few-instances', cause, fix: `Run at least ${factor} instances, ${lower}.` }];

@@ -61,7 +61,7 @@ export function clusterView(snapshot: ClusterSnapshot): ClusterView {
 
 /** The verdict on requests, and what explains it. */
 function requestsOf(snapshot: ClusterSnapshot): Partial<ClusterView> {
-  const { judged, observed, ring, isDown, mayBeDown } = snapshot;
+  const { judged, observed, isDown, mayBeDown } = snapshot;
   const { instances } = observed.inspection;
   const now = availabilityOf(snapshot, isDown);
   const ids = instances
@@ -71,17 +71,31 @@ function requestsOf(snapshot: ClusterSnapshot): Partial<ClusterView> {
     )
     .map(({ id }) => id);
   const { outage: _, ...ifDown } = ids.length > 0 ? availabilityOf(snapshot, mayBeDown) : now;
-  const failure =
-    observed.isNow && fails(now) && ring.failure !== 'none' ? ring.failure : undefined;
   return {
     ...now,
     blind: isBlind(snapshot),
-    failingSince: failure && { t: failure.sinceUnixMs, orEarlier: !failure.sawStart },
+    failingSince: observed.isNow && fails(now) ? failingSince(snapshot) : undefined,
     ifDown: ids.length > 0 ? { ids, ...ifDown } : undefined,
     spare: instances.length > 0 ? judgeSpare(judged, mayBeDown) : undefined,
     causes: causesOf(snapshot, now),
     partitions: judgePartitions(judged, isDown),
   };
+}
+
+/** In a crash loop, the ring's latest failure continues an outage that began earlier. */
+function failingSince({
+  watch,
+  ring: { failure, name },
+}: ClusterSnapshot): ClusterView['failingSince'] {
+  if (failure === undefined || failure === 'none') return undefined;
+  const starts = [watch.verdicts.writes, watch.verdicts.queries].flatMap(({ outage, periods }) =>
+    outage?.causes.some((part) => part.name === name)
+      ? { t: outage.from, orEarlier: outage === periods[0] }
+      : [],
+  );
+  return [{ t: failure.sinceUnixMs, orEarlier: !failure.sawStart }, ...starts].sort(
+    (a, b) => a.t - b.t,
+  )[0];
 }
 
 function ringSummary(snapshot: ClusterSnapshot): RingSummary {

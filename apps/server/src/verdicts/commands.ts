@@ -12,6 +12,7 @@ const KUBECTL = {
   stop: 'describe pod',
   settings: 'describe pod',
   log: 'logs --tail=50',
+  crash: 'logs --previous',
   machine: 'get pod --output=wide',
   port: undefined,
 } as const;

@@ -1,5 +1,5 @@
 import { withoutSuffix } from '../member/member-name.ts';
-import { identityOf } from '../member/shared-settings.ts';
+import { identityOf, isProducts } from '../member/shared-settings.ts';
 import { componentsOfPod } from '../products/components.ts';
 import type { Product } from '../products/product.ts';
 import type { MemberSnapshot } from '../watch/member-snapshots.ts';
@@ -30,7 +30,31 @@ function componentsOfMember({ watch }: ClusterSnapshot, member: MemberSnapshot):
   if (named.length > 0) return named;
   const pod = podOf(member);
   const [only, other] = watch.rings.filter(({ stored }) => stored.has(pod));
-  return other === undefined && only?.rules.host !== undefined ? [only.rules.host] : [];
+  if (other !== undefined || only?.rules.host === undefined) return [];
+  // A single binary that stops can leave its entry behind in this ring alone.
+  const hasSingleBinaries = only.stored.instances.some(({ id }) => watch.dataRing?.stored.has(id));
+  return hasSingleBinaries ? [] : [only.rules.host];
+}
+
+/** Whether the member list proves that no process runs a component of which this node has never seen one. */
+export function isCertainlyAbsent(rings: readonly ClusterSnapshot[], name: string): boolean {
+  const [main] = rings;
+  const product = main?.watch.knowledge.product;
+  if (main === undefined || !main.watch.hasSynced || !product?.isSplit || hasSingleBinary(rings))
+    return false;
+  if (!['distributor', 'querier'].includes(name) || product.olderData.includes(name)) return false;
+  const { sources, facts } = product;
+  // With a target such as `distributor,querier`, a pod runs more than its name says.
+  const includesIt = (other: string): boolean =>
+    sources.own(name) !== undefined && sources.own(other) === sources.own(name);
+  return main.everyone
+    .filter((one) => isRunning(one) && isProducts(one.member))
+    .every(({ member }) => {
+      const named = componentsOfPod(member.name);
+      return named.length > 0
+        ? !named.some(includesIt)
+        : facts.background?.some((one) => member.name.includes(`-${one}-`));
+    });
 }
 
 /** The pods that are the only live member of a component that requests need. */

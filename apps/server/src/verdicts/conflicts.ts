@@ -6,8 +6,12 @@ import { ringAddress } from '../watch/http-ports.ts';
 import { excerpt, HANGS, isSilence, REFUSED } from '../watch/ready-probe.ts';
 import { isDialled } from '../watch/ring-hosts.ts';
 import { availabilityOf } from './availability.ts';
+import { isRunning } from './components.ts';
 import { CHECKS, EFFECTS, type Evidence, evidenceOf, REJECTS, troubleOf } from './evidence.ts';
-import { beatsSince, type ClusterSnapshot, isPunctual } from './snapshot.ts';
+import { beatsSince, type ClusterSnapshot, isPunctual, PROPAGATION_MS } from './snapshot.ts';
+
+/** After this long without any heartbeat, gossip is cut off and not merely slow. */
+const NO_GOSSIP_MS = 60_000;
 
 interface Finding {
   readonly id: string;
@@ -62,6 +66,24 @@ export function misaddressedIn(rings: readonly ClusterSnapshot[]): ProductView['
   return all.length > 0 ? all : undefined;
 }
 
+/** The instances whose ring address no client can dial, by id, each with a sentence that says so. */
+export function malformedIn({
+  ring,
+  observed,
+  isDown,
+}: ClusterSnapshot): ReadonlyMap<string, string> {
+  const dialled = isDialled(ring.rules) ? observed.inspection.instances : [];
+  return new Map(
+    dialled
+      .filter(({ id, addr }) => ringAddress(addr) === undefined && !isDown(id))
+      .map(({ id, addr }) => [id, `${id} ${malformedWords(addr)}`]),
+  );
+}
+
+function malformedWords(addr: string): string {
+  return `has the malformed ring address “${excerpt(addr) ?? ''}”`;
+}
+
 function addressFinding(
   { watch, ring, members, everyone, observed }: ClusterSnapshot,
   instance: InstanceDesc,
@@ -69,10 +91,7 @@ function addressFinding(
   const { id, addr } = instance;
   if (!isDialled(ring.rules)) return undefined;
   const host = ringAddress(addr)?.host;
-  if (host === undefined) {
-    const trouble = `has the malformed ring address “${excerpt(addr) ?? ''}”`;
-    return { id, evidence: 'malformed', trouble };
-  }
+  if (host === undefined) return { id, evidence: 'malformed', trouble: malformedWords(addr) };
   const failure = watch.ringHosts?.failureAt(addr);
   if (failure === undefined) return undefined;
   const found = members.get(id);
@@ -105,14 +124,31 @@ function findingOn(
   return { id, evidence: evidence === 'down' ? 'silent' : evidence, trouble };
 }
 
-/** How an observer has lost all members of its product. Undefined while one answers. Other observers do not count. */
-export function lossOf([main]: readonly ClusterSnapshot[]): ProductView['unreachable'] {
+/**
+ * How an observer has lost all members of its product. Undefined while one answers. Other observers do not count.
+ * @param patienceMs how late the last heartbeat may be for an answer to `/ready` to outweigh missed pings
+ */
+export function lossOf(
+  rings: readonly ClusterSnapshot[],
+  patienceMs: number = NO_GOSSIP_MS,
+): ProductView['unreachable'] {
+  const [main] = rings;
   if (main?.observed.isNow !== true || main.watch.contact === undefined) return undefined;
   const isAnswered = main.everyone.some(
     ({ member, state, probe, isRejected }) =>
       isProducts(member) && (isRejected || (state === 'alive' && probe?.ping !== 'missed')),
   );
   if (isAnswered && !main.watch.contact.isLost) return undefined;
+  // An observer that is short of CPU time misses its pings, although the product runs.
+  const answersReady = main.everyone.some(
+    (one) => isRunning(one) && typeof one.probe?.answer === 'number',
+  );
+  const hearsGossip = rings.some(({ ring, observed: { inspection, unixMs } }) =>
+    inspection.instances.some(
+      (one) => ring.silenceOf(one, unixMs).ms <= ring.rules.periodMs.value + patienceMs,
+    ),
+  );
+  if (answersReady && hearsGossip) return undefined;
   const answers = main.watch.memberProbes?.lastAnswers ?? [];
   return answers.some((answer) => answer === REFUSED || answer === HANGS) ? 'stopped' : 'silent';
 }
@@ -122,7 +158,8 @@ export function hearsNoPod(rings: readonly ClusterSnapshot[]): boolean {
   const [main] = rings;
   const answers = main?.watch.memberProbes?.lastAnswers ?? [];
   if (main?.observed.isNow !== true || answers.length === 0) return false;
-  if (!answers.every(isSilence)) return answers.includes(200) && lossOf(rings) === 'silent';
+  if (!answers.every(isSilence))
+    return answers.includes(200) && lossOf(rings, PROPAGATION_MS) === 'silent';
   const answersPings = main.everyone.some(
     ({ state, probe }) => state === 'alive' && probe?.ping === 'answered',
   );

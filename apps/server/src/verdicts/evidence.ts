@@ -38,7 +38,7 @@ export const EFFECTS: Readonly<Record<Evidence, Readonly<Record<Route, PartView[
   rejected:  { service: 'unknown', direct: 'unknown', httpRing: 'unknown', grpcRing: 'work' },
   silent:    { service: 'unknown', direct: 'unknown', httpRing: 'unknown', grpcRing: 'unknown' },
   misplaced: { service: 'work',    direct: 'work',    httpRing: 'unknown', grpcRing: 'unknown' },
-  malformed: { service: 'work',    direct: 'work',    httpRing: 'unknown', grpcRing: 'unknown' },
+  malformed: { service: 'work',    direct: 'work',    httpRing: 'fail',    grpcRing: 'fail' },
   down:      { service: 'fail',    direct: 'fail',    httpRing: 'fail',    grpcRing: 'fail' },
   none:      { service: 'unknown', direct: 'unknown', httpRing: 'work',    grpcRing: 'work' },
 };

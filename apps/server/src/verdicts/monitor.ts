@@ -131,7 +131,7 @@ function exportProduct(
   });
   metrics.gauge({
     name: 'ml_product_unreachable',
-    help: '1 if this node observes a product, and no member of that product answers its gossip, else 0. Other observers do not count.',
+    help: '1 if this node observes a product, and no member of that product answers it, else 0. An answer to /ready counts while heartbeats arrive. Other observers do not count.',
     collect: (gauge) => gauge.set(Number(lossOf(snapshots()) !== undefined)),
   });
   metrics.gauge({

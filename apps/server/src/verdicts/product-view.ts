@@ -1,17 +1,26 @@
 import type { PartView, PathView, ProductView } from '../contract/schema/cluster.ts';
 import type { Needs, Voters } from '../products/facts.ts';
+import type { Product } from '../products/product.ts';
 import type { ClusterWatch } from '../watch/cluster-watch.ts';
 import type { VerdictHistory } from '../watch/verdict-history.ts';
-import { availabilityOf, isBlind } from './availability.ts';
+import { availabilityOf, fails, isBlind } from './availability.ts';
 import {
   type Components,
   componentsOf,
   hasSingleBinary,
+  isCertainlyAbsent,
   isRunning,
   lostComponents,
   neededComponents,
 } from './components.ts';
-import { hearsNoPod, lossOf, misaddressedIn, unheard, unreachablePart } from './conflicts.ts';
+import {
+  hearsNoPod,
+  lossOf,
+  malformedIn,
+  misaddressedIn,
+  unheard,
+  unreachablePart,
+} from './conflicts.ts';
 import type { Route } from './evidence.ts';
 import { healthyOf, judgePartitions, quorumOf, shareOf } from './judgement.ts';
 import { holdsData, isNeeded, isRuledOut, needsOf } from './needs.ts';
@@ -44,13 +53,15 @@ const FAILS_IF_ASSUMED = 'settings are assumed, by which they fail';
  * Can the product take writes, and answer queries? The console, `ring show`, the metrics and the restart gate all take
  * their answer from here.
  * @param rings all rings at one time, the main ring first.
- * @param skipsReadiness leaves out what only the readiness of a pod shows.
+ * @param gate given by the restart gate, for which a malformed address is a doubt and no failure, because its cure is a
+ * restart. `skipReady` leaves out what only the readiness of a pod shows.
  */
 export function productView(
   watch: ClusterWatch,
   rings: readonly ClusterSnapshot[],
-  skipsReadiness = false,
+  gate?: { readonly skipReady?: boolean | undefined },
 ): ProductView {
+  const skipsReadiness = gate?.skipReady === true;
   const { product, isBehindService } = watch.knowledge;
   const route = isBehindService && !skipsReadiness ? 'service' : 'direct';
   const isCutOff = hearsNoPod(rings);
@@ -77,10 +88,10 @@ export function productView(
       check !== undefined ||
       reason === FAILS_IF_ASSUMED ||
       reason === SUSPECTED ||
-      (reason === UNSEEN && isExpected(name)));
+      (reason?.startsWith(UNSEEN) === true && isExpected(name)));
   const pathOf = (path: Path): PathView => {
     const ofRings = [
-      ...rings.flatMap((snapshot) => partsOf(snapshot, path)),
+      ...rings.flatMap((snapshot) => partsOf(snapshot, path, gate === undefined)),
       ...unwatched
         .filter(({ facts }) => facts.needs?.[path])
         .map(({ facts }) => unseen(facts.name)),
@@ -119,7 +130,7 @@ export function productView(
       ...ofServices,
     ]
       .map((part) => (isCutOff ? unheard(part) : part))
-      .map((part) => (product?.olderData.includes(part.name) ? forOlderData(part) : part));
+      .map((part) => withScope(product, part, isExpected(part.name)));
     const isKnown =
       [...ofRings, ...ofServices].some(works) &&
       ofServices.every(works) &&
@@ -163,7 +174,10 @@ function withHistory(
   if (main === undefined) return view;
   const { isNow, unixMs } = main.observed;
   const then = isNow ? history.periods.at(-1) : history.at(unixMs);
-  if (isNow) return then?.state === view.state ? { since: history.onset?.from, ...view } : view;
+  if (isNow)
+    return then?.state === view.state
+      ? { since: (history.outage ?? history.onset)?.from, ...view }
+      : view;
   const wasInConflict = then?.causes.some(({ check }) => check !== undefined);
   if (then === undefined || (view.state === 'fail' && !wasInConflict)) return view;
   const { state, failing, causes } = then;
@@ -189,12 +203,15 @@ function works({ state }: PartView): boolean {
   return state === 'work';
 }
 
-function forOlderData(part: PartView): PartView {
-  if (part.state !== 'fail') return part;
-  return {
-    ...part,
-    reason: `${part.reason}, which affects only time ranges that begin before the v2 storage`,
-  };
+/** Says so if only some queries need a part that fails, or that is expected and was never seen. */
+function withScope(product: Product | undefined, part: PartView, isExpected: boolean): PartView {
+  if (part.state !== 'fail' && !(isExpected && part.reason === UNSEEN)) return part;
+  const scope = product?.olderData.includes(part.name)
+    ? 'time ranges that begin before the v2 storage'
+    : product?.rings.find(({ facts }) => facts.name === part.name)?.facts.needs?.onlyFor;
+  return scope === undefined
+    ? part
+    : { ...part, reason: `${part.reason}, which affects only ${scope}` };
 }
 
 function serviceParts(
@@ -236,18 +253,25 @@ function componentPart(
   rings: readonly ClusterSnapshot[],
 ): PartView {
   const members = components.get(name);
-  if (members === undefined) return unseen(name);
+  if (members === undefined)
+    return isCertainlyAbsent(rings, name)
+      ? { name, state: 'fail', failing: 1, reason: 'no member runs it' }
+      : unseen(name);
   if (members.some(({ state }) => state === 'alive')) return { name, state: 'work', failing: 0 };
   if (members.some(isRunning)) return unknown(name, SUSPECTED);
   if (hasSingleBinary(rings)) return unknown(name, 'only a single binary may still run it');
   return { name, state: 'fail', failing: 1, reason: 'all members are dead or have left' };
 }
 
-function partsOf(snapshot: ClusterSnapshot, path: Path): readonly PartView[] {
+function partsOf(
+  snapshot: ClusterSnapshot,
+  path: Path,
+  judgesAddresses: boolean,
+): readonly PartView[] {
   const needs = needsOf(snapshot);
   const voters = needs?.voters;
   const { component } = snapshot.ring.rules;
-  const part = needs?.[path] ? ringPart(snapshot, needs, path) : undefined;
+  const part = needs?.[path] ? ringPart(snapshot, needs, path, judgesAddresses) : undefined;
   return [
     part && component !== undefined && component !== part.name ? { component, ...part } : part,
     voters && (path === 'queries' || voters.blocksWrites)
@@ -257,9 +281,18 @@ function partsOf(snapshot: ClusterSnapshot, path: Path): readonly PartView[] {
 }
 
 /** Undefined for writes that go to Kafka. */
-function ringPart(snapshot: ClusterSnapshot, needs: Needs, path: Path): PartView | undefined {
+function ringPart(
+  snapshot: ClusterSnapshot,
+  needs: Needs,
+  path: Path,
+  judgesAddresses: boolean,
+): PartView | undefined {
   const { name, rules } = snapshot.ring;
-  const { failingWrites, queries, outage } = availabilityOf(snapshot, snapshot.isDown);
+  const malformed = judgesAddresses ? malformedIn(snapshot) : new Map<string, string>();
+  const { failingWrites, queries, outage } = availabilityOf(
+    snapshot,
+    (id) => snapshot.isDown(id) || malformed.has(id),
+  );
   const isEmpty = snapshot.observed.inspection.instances.length === 0;
   if (isBlind(snapshot)) return unknown(name, 'this node has not received the rings yet');
   if (isEmpty && !outage) return unseen(name);
@@ -278,6 +311,9 @@ function ringPart(snapshot: ClusterSnapshot, needs: Needs, path: Path): PartView
     );
   }
   if (failing === 0) return unreachablePart(snapshot, path) ?? { name, state: 'work', failing };
+  const [misaddressed] = malformed.values();
+  if (misaddressed !== undefined && !fails(availabilityOf(snapshot, snapshot.isDown)))
+    return { name, state: 'fail', failing, reason: misaddressed };
   const reason = isEmpty ? 'the ring is empty' : reasonOf(snapshot, path, outage);
   return { name, state: 'fail', failing, reason };
 }
@@ -296,7 +332,6 @@ function reasonOf({ judged, isDown }: ClusterSnapshot, path: Path, outage: boole
   const ring = {
     partitions: rules.partitions,
     rf: rules.factor.value,
-    needed: inspection.needed,
     zoneAware: rules.zones.value,
     strategy: rules.strategy.value,
   };

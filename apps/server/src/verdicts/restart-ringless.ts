@@ -100,7 +100,7 @@ export function refuseWhileFailing(
   { onlyRing, skipReady }: Pick<RinglessRequest, 'onlyRing' | 'skipReady'>,
 ): void {
   if (onlyRing) return;
-  const product = productView(snapshot.watch, allRings(snapshot), skipReady);
+  const product = productView(snapshot.watch, allRings(snapshot), { skipReady });
   if (productFails(product)) throw new ProblemError(failsAlready(failureReasons(product)));
   const possible = skipReady ? undefined : possibleOutage(product);
   if (possible) throw new ProblemError(cannotTell(sentence(possible.reason), possible.next));

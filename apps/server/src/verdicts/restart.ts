@@ -81,7 +81,7 @@ export class Restarts {
     this.#maxUnavailable = options.maxUnavailable ?? 1;
     this.#isServing = options.isServing === true;
     this.#parts = rings.flatMap((snapshot) => partOf(snapshot, snapshot === home, options) ?? []);
-    const product = productView(home.watch, rings, options.skipReady);
+    const product = productView(home.watch, rings, options);
     const possible = options.skipReady ? undefined : possibleOutage(product);
     this.#failsNow = productFails(product)
       ? { type: 'failsNow', reasons: failureReasons(product) }

@@ -59,10 +59,7 @@ export function queryFailure({
   outage,
   total,
 }: Pick<ClusterView, 'partitions' | 'outage' | 'total'> & {
-  readonly ring: Pick<
-    ClusterView['ring'],
-    'partitions' | 'rf' | 'needed' | 'zoneAware' | 'strategy'
-  >;
+  readonly ring: Pick<ClusterView['ring'], 'partitions' | 'rf' | 'zoneAware' | 'strategy'>;
 }): string {
   if (outage === true) return 'no instance can answer';
   if (ring.partitions !== undefined) {
@@ -72,9 +69,9 @@ export function queryFailure({
       ? `partition ${named(ids)} has no healthy owner`
       : `partitions ${named(ids)} have no healthy owner`;
   }
-  if (ring.strategy !== 'quorum') return 'too many instances are unhealthy';
-  if (total < ring.needed)
+  if (total <= ring.rf / 2)
     return `the ring has too few instances for replication factor ${ring.rf}`;
+  if (ring.strategy !== 'quorum') return 'too many instances are unhealthy';
   return `queriers ask the whole ring, and too many ${ring.zoneAware ? 'zones have an unhealthy instance' : 'instances are unhealthy'}`;
 }
 
@@ -278,7 +275,10 @@ export function findingsOf({
 }
 
 /** The command of an action, for the node at `url`. */
-export function commandAt({ command }: Action, url: string | undefined): string | undefined {
+export function commandAt(
+  { command }: Pick<Action, 'command'>,
+  url: string | undefined,
+): string | undefined {
   return url && command?.startsWith('ml-server ') ? `${command} --url=${urlWord(url)}` : command;
 }
 

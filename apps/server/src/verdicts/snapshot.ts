@@ -12,7 +12,7 @@ import type { RingSnapshot, RingWatch } from '../watch/ring-watch.ts';
 import type { ReplicationSnapshot } from './judgement.ts';
 
 /** The time that gossip may take to deliver a heartbeat, by Pyroscope's criterion for a healthy cluster. */
-const PROPAGATION_MS = 15_000;
+export const PROPAGATION_MS = 15_000;
 
 /** A heartbeat that arrives within this time after a crash may have been sent before it. */
 const IN_FLIGHT_MS = 3000;

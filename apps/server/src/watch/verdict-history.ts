@@ -1,4 +1,5 @@
 import type { JournalEntry } from '@ml/kv';
+import { outageStart } from '../contract/outage.ts';
 import type { VerdictPeriod } from '../contract/schema/history.ts';
 
 const MAX_PERIODS = 1000;
@@ -22,6 +23,14 @@ export class VerdictHistory {
   get onset(): VerdictPeriod | undefined {
     const state = this.#periods.at(-1)?.state;
     return this.#periods[this.#periods.findLastIndex((one) => one.state !== state) + 1];
+  }
+
+  /** The period with which the present outage began. Undefined unless requests fail now. */
+  get outage(): VerdictPeriod | undefined {
+    const { onset } = this;
+    return onset?.state === 'fail'
+      ? outageStart(this.#periods, this.#periods.indexOf(onset))
+      : undefined;
   }
 
   /** Ends the present period, and begins another. */

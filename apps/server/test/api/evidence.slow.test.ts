@@ -193,17 +193,17 @@ describe('a new firewall', () => {
 
 test.each([
   { answer: NO_CONNECTION },
-  { addr: 'fd00::2:4040' },
-  { addr: ':4040' },
-  { addr: '[10.1.0.2:4040]:4040' },
+  { addr: 'fd00::2:4040', verdict: 'fail' },
+  { addr: ':4040', verdict: 'fail' },
+  { addr: '[10.1.0.2:4040]:4040', verdict: 'fail' },
   { addr: '10.1.0.77:4040' },
   { addr: '127.0.0.1:4040' },
-  { addr: '10.1.0.2:0' },
+  { addr: '10.1.0.2:0', verdict: 'fail' },
 ])(
-  'an ingester with %j makes requests unknown, unless the others have a quorum',
-  async (change) => {
+  'an ingester with %j makes requests fail or unknown, unless the others have a quorum',
+  async ({ verdict = 'unknown', ...change }) => {
     for (const [factor, expected] of [
-      [1, 'work unknown'],
+      [1, `work ${verdict}`],
       [3, 'work'],
     ]) {
       await using cluster = await singles(3, { factor });

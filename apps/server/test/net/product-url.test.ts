@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fastify } from 'fastify';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { readCommand } from '../../src/cli/command.ts';
 import { fetchEach, type ProductRequest, readConfigFile } from '../../src/config/config-source.ts';
 import { errorText } from '../../src/member/logger.ts';
 
@@ -76,4 +77,14 @@ test('a bearer token and a tenant are sent as headers', async ({ onTestFinished 
   const pasted = await fetchProductConfig({ ...request, bearerTokenFile: 'BBB' }).catch(errorText);
   expect(pasted).toContain('give the path');
   expect(pasted).not.toContain('BBB');
+});
+
+test('if no URL answers, the error names the headless Service', async () => {
+  const stopped = fastify();
+  const closed = await stopped.listen({ host: '127.0.0.1', port: 0 });
+  await stopped.close();
+  const start = async (place) =>
+    readCommand([`-product.config=${place}`], {}, await fetchEach([{ url: place }]));
+  await expect(start(closed)).rejects.toThrow('http://pyroscope-memberlist:4040');
+  await expect(start(`${url}/absent`)).rejects.toThrow(/status 404$/);
 });

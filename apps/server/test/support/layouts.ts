@@ -52,6 +52,10 @@ export const ALL_LAYOUTS = {
     config: `target: all\n${pyroscope().replace('factor: 3', 'factor: 1')}`,
     pods: { pyroscope: ['collectors/ring', DISTRIBUTORS, FRONTENDS] },
   },
+  'microservices without replication': {
+    ...LAYOUTS['Pyroscope v1'],
+    config: `target: distributor\n${pyroscope().replace('factor: 3', 'factor: 1')}`,
+  },
 };
 
 /** Starts a layout. The seed decides whether it has Services, and whether the pods in Pyroscope's rings have their own ports. */

@@ -47,7 +47,7 @@ export const OUTAGES = [
     },
     state: 'fail',
     reason: 'no process of Pyroscope answers',
-    action: /Get pyroscope-0 running.*\s+kubectl describe pod pyroscope-0/,
+    action: /Get pyroscope-0 running.*crash loop.*\s+kubectl logs --previous pyroscope-0/,
   },
   {
     name: 'an ingester registers a wrong IP',

@@ -1,3 +1,4 @@
+import { outageStart } from '../../src/contract/outage.ts';
 import { count, duration } from '../../src/contract/format.ts';
 import type {
   ClusterView,
@@ -123,7 +124,7 @@ export function lastOutage(verdicts: VerdictsView, now: number): string | undefi
     const periods = verdicts[path];
     const end = periods.findLastIndex(({ state, to }) => state === 'fail' && to !== undefined);
     const start = periods.findLastIndex(({ state }, at) => at < end && state !== 'fail') + 1;
-    const [first, to] = [periods[start], periods[end]?.to];
+    const [first, to] = [outageStart(periods, start), periods[end]?.to];
     return first === undefined || to === undefined ? [] : { path, first, to };
   }).sort((a, b) => b.to - a.to);
   if (last === undefined) return undefined;

@@ -6,13 +6,18 @@ import { withFlags } from './settings.tsx';
 
 /** The one thing to do now. A click selects the whole command. */
 export function ActionBox({ action }: { readonly action: Action }): JSX.Element {
-  const command = commandAt(action, CHANGES_AT ?? location.origin + ROOT.slice(0, -1));
+  const url = CHANGES_AT ?? location.origin + ROOT.slice(0, -1);
   return (
     <section class="action" aria-label="What to do">
-      <p>
-        <b>What to do:</b> {withFlags(action.text)}
-      </p>
-      {command !== undefined && <code class="mono">{command}</code>}
+      {[action, ...(action.further ?? [])].map((step) => (
+        <div key={step.text}>
+          <p>
+            {step === action && <b>What to do: </b>}
+            {withFlags(step.text)}
+          </p>
+          {step.command !== undefined && <code class="mono">{commandAt(step, url)}</code>}
+        </div>
+      ))}
     </section>
   );
 }

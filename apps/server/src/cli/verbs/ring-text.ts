@@ -82,10 +82,12 @@ function leadLines(cluster: ClusterView, url: string | undefined): readonly stri
     total === 0
       ? `Ring ${ring.name} has no instances: its key ${ring.key} is empty or missing on ${self}.`
       : `Ring ${ring.name}: ${healthy} of ${total} instances are healthy${ifDown ? `, but ${ifDown.ids.length} may be down` : ''}.`;
-  const command = action && commandAt(action, url && redacted(url));
-  const next = action?.text ?? conflictOf(product)?.next;
-  const todo =
-    next === undefined ? [] : ['', `What to do: ${next}`, ...(command ? [`  ${command}`] : []), ''];
+  const steps = (action ? [action, ...(action.further ?? [])] : []).flatMap((step) => {
+    const command = commandAt(step, url && redacted(url));
+    return command ? [step.text, `  ${command}`] : step.text;
+  });
+  const [next = conflictOf(product)?.next, ...rest] = steps;
+  const todo = next === undefined ? [] : ['', `What to do: ${next}`, ...rest, ''];
   if (product === undefined || (isPlain(product) && !productFails(product)))
     return [state, ...todo];
   return [...productWords(product, percent).slice(0, isPlain(product) ? 1 : 2), ...todo, state];
@@ -103,7 +105,7 @@ function serviceLines(cluster: ClusterView): readonly string[] {
   return [
     keysLine(
       cluster,
-      conflictOf(product) && !productFails(product)
+      product?.misaddressed || (conflictOf(product) && !productFails(product))
         ? ', by the heartbeats that this node sees'
         : hedge,
     ),

@@ -129,6 +129,10 @@ const actionSchema = z
     text: z.string(),
     command: z.string().optional().describe('For a shell. One of ml-server may need --url.'),
     ids: z.array(z.string()).describe('The instances or pods that it is about.'),
+    further: z
+      .array(z.object({ text: z.string(), command: z.string().optional() }))
+      .optional()
+      .describe('Steps or alternatives that come second, such as the command for another ring.'),
   })
   .meta({ id: 'Action' });
 export type Action = Described<typeof actionSchema>;
@@ -186,7 +190,9 @@ const pathSchema = z
     notChecked: z.array(z.string()).describe('What else it needs.'),
     since: unixMs
       .optional()
-      .describe('When this node first saw it in this state. Only in an answer about now.'),
+      .describe(
+        'When this node first saw it in this state. A failure that returns within 90 s keeps its start. Only in an answer about now.',
+      ),
   })
   .meta({ id: 'Path' });
 export type PathView = Described<typeof pathSchema>;

@@ -1,0 +1,71 @@
+// Tells the pods that have just failed from those that went in an earlier scale-down or rollout.
+import { currentLast, type MemberSnapshot } from '../watch/member-snapshots.ts';
+import { REFUSED } from '../watch/ready-probe.ts';
+import { isRunning, podOf } from './components.ts';
+import type { ClusterSnapshot } from './snapshot.ts';
+
+/** Pods that stop within this time of each other have stopped together. */
+const TOGETHER_MS = 5000;
+/** Three times the longest backoff with which Kubernetes restarts a container. */
+const CRASH_LOOP_MS = 900_000;
+
+export interface Stop {
+  readonly id: string;
+  readonly unixMs: number;
+  /** The pod has announced its stop, as it does in a scale-down or rollout. */
+  readonly isGraceful: boolean;
+}
+
+/**
+ * The stops that explain the present, the latest first. A pod that is ready again is left out.
+ * @param awaitsCrashed whether a pod that crashed earlier still matters, as one with data does
+ */
+export function presentStops(
+  snapshot: ClusterSnapshot,
+  ids: readonly string[],
+  awaitsCrashed: boolean,
+): readonly Stop[] {
+  const members = new Map(snapshot.everyone.toSorted(currentLast).map((one) => [podOf(one), one]));
+  const stops = [...new Set(ids)]
+    .flatMap((id) => stopOf(snapshot, id, snapshot.members.get(id) ?? members.get(id)) ?? [])
+    .sort((a, b) => b.unixMs - a.unixMs);
+  const [latest] = stops;
+  const together = stops.filter(
+    ({ unixMs, isGraceful }) =>
+      isGraceful === latest?.isGraceful && latest.unixMs - unixMs <= TOGETHER_MS,
+  );
+  const earlier = stops.filter(
+    (stop) => awaitsCrashed && !stop.isGraceful && !together.includes(stop),
+  );
+  return [...together.sort((a, b) => ids.indexOf(a.id) - ids.indexOf(b.id)), ...earlier];
+}
+
+/** Whether a pod has recently crashed twice, or ended three times. Each of its processes is a member of its own. */
+export function isInCrashLoop({ everyone, observed }: ClusterSnapshot, id: string): boolean {
+  const ended = everyone
+    .filter((one) => podOf(one) === id)
+    .sort(currentLast)
+    .filter(
+      (one, at, all) => at < all.length - 1 || !isRunning(one) || one.probe?.answer === REFUSED,
+    )
+    .filter((one) => isRunning(one) || observed.unixMs - (one.sinceUnixMs ?? 0) < CRASH_LOOP_MS);
+  return ended.length >= 3 || ended.filter(({ state }) => state !== 'left').length >= 2;
+}
+
+function stopOf(
+  { ring }: ClusterSnapshot,
+  id: string,
+  member: MemberSnapshot | undefined,
+): Stop | undefined {
+  const { state, probe, sinceUnixMs } = member ?? {};
+  if (state === 'alive' && probe?.answer === 200) return undefined;
+  const departure = ring.departures.missing.find((one) => one.id === id);
+  if (departure !== undefined) return { id, unixMs: departure.unixMs, isGraceful: true };
+  const entry = ring.stored.get(id);
+  const silentUnixMs = typeof probe?.answer === 'string' ? probe.sinceUnixMs : undefined;
+  return {
+    id,
+    unixMs: Math.max(silentUnixMs ?? sinceUnixMs ?? 0, (entry?.heartbeatUnixS ?? 0) * 1000),
+    isGraceful: state === 'left' || entry?.state === 'LEAVING',
+  };
+}
