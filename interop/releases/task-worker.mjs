@@ -1,0 +1,26 @@
+// `task-worker.mjs NAME SEED...` prints its address. A name that starts with `web` makes it three stores that only share values.
+// Any other makes it a worker, whose tasks count from their checkpoints, and print each number and each abort.
+import { setTimeout as sleep } from 'node:timers/promises';
+import { joinKv } from '@ml/kv/node';
+import { joinRing } from '@ml/ring';
+
+const KEYS = Array.from({ length: 12 }, (_, at) => `${at}-stream`);
+const [name, ...join] = process.argv.slice(2);
+const options = { name, join, host: '127.0.0.1', port: 0, secret: process.env.ML_CLUSTER_SECRET };
+const isWeb = name.startsWith('web');
+const stores = await Promise.all(Array.from({ length: isWeb ? 3 : 1 }, () => joinKv(options)));
+const [kv] = stores;
+process.once('SIGTERM', () => Promise.all(stores.map((one) => one.shutdown())));
+
+const ring = isWeb ? undefined : await joinRing({ kv, name: 'workers' });
+await kv.values().set(`started/${name}`, true);
+console.log(JSON.stringify(kv.identity.addr));
+ring?.runPerKey(KEYS, count, { handover: { checkpointPrefix: 'offsets/' } });
+
+async function count(key, { signal }) {
+  const offsets = kv.values({ prefix: 'offsets/' });
+  let offset = (await offsets.get(key)) ?? 0;
+  for (; !signal.aborted; await sleep(250)) console.log(JSON.stringify({ key, offset: offset++ }));
+  console.log(JSON.stringify({ aborted: key }));
+  await offsets.set(key, offset);
+}
