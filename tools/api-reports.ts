@@ -6,6 +6,8 @@
  * - `packages/<package>/api/` has a report for each entry point in the package.json. It is committed, so that a change of
  *   the surface shows as a diff. With `--check` it stays as it is, and a report that differs from the code is an error.
  * - `docs/api/` has a page for each package, with the doc comments. It is not committed.
+ *
+ * The subpath `internal` is in neither. The pages also leave out released plumbing, which is marked `@deprecated Internal`.
  */
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -20,7 +22,9 @@ import {
 } from '@microsoft/api-extractor';
 
 interface PackageJson {
-  readonly exports: Readonly<Record<string, { readonly types: string }>>;
+  readonly exports: Readonly<
+    Record<string, { readonly types: string; readonly '@ml/source': string }>
+  >;
 }
 
 interface EntryPoint {
@@ -28,8 +32,12 @@ interface EntryPoint {
   /** What a program imports: `@ml/ring/node`. */
   readonly path: string;
   readonly types: string;
+  readonly source: string;
   readonly report: string;
 }
+
+const INTERNAL_EXPORT = /(?<=@deprecated Internal[^*]*\*\/\s+(?:type )?)\w+(?=,)/g;
+const INTERNAL_MEMBER = /^ +\/\*\*(?:(?!\*\/).)*@deprecated Internal.*?\*\/\n.*?;\n/gms;
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 const packages = readdirSync(join(root, 'packages')).filter((name) => !name.startsWith('.'));
@@ -42,12 +50,15 @@ let compilerState: CompilerState | undefined;
 function entryPointsOf(name: string): readonly EntryPoint[] {
   const folder = join(root, 'packages', name);
   const { exports }: PackageJson = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8'));
-  return Object.entries(exports).map(([subpath, { types }]) => ({
-    folder,
-    path: `@ml/${name}${subpath.slice(1)}`,
-    types: join(folder, types),
-    report: `${subpath === '.' ? 'index' : subpath.slice(2).replaceAll('/', '-')}.api.md`,
-  }));
+  return Object.entries(exports)
+    .filter(([subpath]) => subpath !== './internal')
+    .map(([subpath, { types, '@ml/source': source }]) => ({
+      folder,
+      path: `@ml/${name}${subpath.slice(1)}`,
+      types: join(folder, types),
+      source: join(folder, source),
+      report: `${subpath === '.' ? 'index' : subpath.slice(2).replaceAll('/', '-')}.api.md`,
+    }));
 }
 
 /** Writes or compares the report of one entry point. */
@@ -96,14 +107,17 @@ function extract({ folder, types, report }: EntryPoint): {
 }
 
 /** A part of a page: each name that an entry point exports, with its comment and its declaration. */
-function sectionOf(path: string, declarations: string): string {
+function sectionOf({ path, source }: EntryPoint, declarations: string): string {
+  const internal = new Set(readFileSync(source, 'utf8').match(INTERNAL_EXPORT));
   const parts = declarations.split('\n\n').flatMap((part) => {
     const [, comment = '', code = ''] =
       /^(?:\/\*\*(.*?)\*\/\n)?export declare (.*)$/s.exec(part) ?? [];
     const [, name] = /^(?:abstract )?\w+ (\w+)/.exec(code) ?? [];
-    return name === undefined
+    return name === undefined || internal.has(name)
       ? []
-      : [`### ${name}\n\n${proseOf(comment)}\n\n\`\`\`ts\n${code}\n\`\`\`\n`];
+      : [
+          `### ${name}\n\n${proseOf(comment)}\n\n~~~ts\n${code.replace(INTERNAL_MEMBER, '')}\n~~~\n`,
+        ];
   });
   return `## ${path}\n\n${parts.join('\n')}`;
 }
@@ -117,6 +131,7 @@ function proseOf(comment: string): string {
       /\s*@throws (?:\{([\w |]+)\})?/g,
       (_, error) => `\n- throws ${error ? `\`${error}\`` : ''}`,
     )
+    .replace(/\s*@example */g, '\n\n')
     .replace(/\s*@param (\w+)/g, '\n- `$1`:')
     .trim();
 }
@@ -134,7 +149,7 @@ for (const [name, entries] of entryPoints) {
         `packages/${name}/api/${entry.report} differs from the code: run "pnpm api" and commit it`,
       );
     }
-    return sectionOf(entry.path, declarations);
+    return sectionOf(entry, declarations);
   });
   const page = `---\npageClass: api\n---\n# API of @ml/${name}\n\n${sections.join('\n')}`;
   writeFileSync(join(root, 'docs/api', `${name}.md`), page);

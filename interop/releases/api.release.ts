@@ -1,4 +1,4 @@
-import { writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { describe, expect, test } from 'vitest';
@@ -8,6 +8,7 @@ import { builtRelease, RELEASES } from '../harness/releases.ts';
 import { runCommand } from '../harness/run-command.ts';
 import { scratchFolder } from '../harness/scratch.ts';
 import { apiBreaks } from './api-breaks.ts';
+import { apiReportsOf, undocumentedNames } from './new-names.ts';
 import { breaksSince, isAccepted, publicEntryPoints } from './released-api.ts';
 
 /** What plain Node finds in a build, as lines such as `@ml/ring joinRing: function`. */
@@ -37,6 +38,32 @@ describe.each(RELEASES)('release %s', (commit) => {
     expect(released).toContain('@ml/ring joinRing: function');
     expect(released.filter((line) => !current.has(line))).toEqual([]);
   });
+});
+
+test('the manual names each new public name; plumbing belongs in the subpath internal', async () => {
+  const release = await builtRelease(RELEASES.at(-1));
+  const pages = await runCommand(
+    ['git', 'ls-files', 'README.md', 'docs/*.md', 'packages/*/README.md', 'apps/*/README.md'],
+    REPOSITORY_DIR,
+  );
+  const manual = pages
+    .trim()
+    .split('\n')
+    .map((page) => readFileSync(join(REPOSITORY_DIR, page), 'utf8'))
+    .join('\n');
+  // The apps have no reports, so their exported values stand in.
+  const surfaceOf = async (checkout) =>
+    [
+      apiReportsOf(checkout),
+      ...(await exportedValues(checkout)).map((line) => line.replace(/^\S+/, 'export const')),
+    ].join('\n');
+  const [released, current] = await Promise.all([release, REPOSITORY_DIR].map(surfaceOf));
+  expect(undocumentedNames(released, current, manual)).toEqual([]);
+  const planted = `${current}\nexport class MemberlistKv {\n    get pipework(): void;\n}\nexport function plumb(): void;`;
+  expect(undocumentedNames(released, planted, `${manual} plumb`)).toEqual([
+    'MemberlistKv.pipework',
+    'plumb',
+  ]);
 });
 
 test('the comparison reports breaking changes, and only those', () => {
