@@ -4,6 +4,8 @@ import type { JoinAnswer, SeedExchanges } from './joining.ts';
 
 /** A newcomer exchanges full states with this many members before it compares its data with further ones. */
 const FULL_STATES = 3;
+/** Fewer are enough once they have brought this much. Each further one would delay the start more than a comparison does. */
+const ENOUGH_BYTES = 1024 * 1024;
 
 export interface FirstJoinOptions {
   readonly members: () => readonly Member[];
@@ -20,6 +22,7 @@ export interface FirstJoinOptions {
 export class FirstJoin {
   readonly #options: FirstJoinOptions;
   #completeAnswers = 0;
+  #copiedBytes = 0;
   #fullStatesInFlight = 0;
   #isMergingClusters: boolean = false;
 
@@ -28,7 +31,7 @@ export class FirstJoin {
   }
 
   /** Call it before the answer is merged. */
-  onAnswer({ isComplete, alive }: JoinAnswer): void {
+  onAnswer({ isComplete, alive, stateBytes }: JoinAnswer): void {
     if (!isComplete) return;
     const known = new Set(this.#options.members().map(({ name }) => name));
     // Two clusters can have some members in common: the newcomers that are joining both.
@@ -36,6 +39,7 @@ export class FirstJoin {
     // Each member of either cluster lacks the members and the data of the other, so each needs a full state.
     this.#isMergingClusters ||= this.#completeAnswers > 0 && isOtherCluster;
     this.#completeAnswers += 1;
+    this.#copiedBytes += stateBytes;
   }
 
   /** @throws what the exchanges throw */
@@ -45,7 +49,8 @@ export class FirstJoin {
     const seed = this.#memberAt(address);
     if (joinKnownSeed && seed && this.#completeAnswers > 0 && !this.#isMergingClusters) {
       if (isOwn?.(address)) return;
-      if (this.#completeAnswers + this.#fullStatesInFlight >= FULL_STATES)
+      const fullStates = this.#completeAnswers + this.#fullStatesInFlight;
+      if (fullStates >= FULL_STATES || this.#copiedBytes >= ENOUGH_BYTES)
         return await joinKnownSeed(seed, exchanges);
     }
     this.#fullStatesInFlight += 1;

@@ -34,6 +34,8 @@ export interface JoinAnswer {
   readonly isComplete: boolean;
   /** The names of the other members that the sender takes for alive. */
   readonly alive: readonly string[];
+  /** The size of the application's state. */
+  readonly stateBytes: number;
 }
 
 /**

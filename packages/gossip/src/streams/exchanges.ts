@@ -237,7 +237,11 @@ export class Exchanges {
     }
   }
 
-  #reportAnswer(from: Address, { join, records }: PushPull, sender: string | undefined): void {
+  #reportAnswer(
+    from: Address,
+    { join, records, userState }: PushPull,
+    sender: string | undefined,
+  ): void {
     const { core, joining } = this.#context;
     const self = core.self.name;
     const alive = new Set(
@@ -250,6 +254,7 @@ export class Exchanges {
       liveSender,
       isComplete: join && sender !== self,
       alive: [...alive],
+      stateBytes: userState.length,
     });
   }
 

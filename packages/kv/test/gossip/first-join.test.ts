@@ -3,7 +3,6 @@ import { jsonLww } from '../../src/index.ts';
 import { mapCodec, put, seen, TestCluster } from '../support/cluster.ts';
 import { memoryFile } from '../support/memory-file.ts';
 
-const STORE_BYTES = 100_000;
 /** No scheduled push/pull may make up for what a join has missed. */
 const GOSSIP = { pushPullIntervalMs: 0, compression: false };
 const BY_DNS = { join: ['dns+seeds:7946'] };
@@ -32,21 +31,24 @@ async function add(cluster, ...all) {
 }
 
 /** How many copies of the store one join sends, on streams and in packets. */
-async function copiesOfJoin(size, { newcomer = {}, all = {}, isWriting = false } = {}) {
+async function copiesOfJoin(
+  size,
+  { newcomer = {}, all = {}, isWriting = false, bytes = 100_000 } = {},
+) {
   const cluster = new TestCluster();
   const [first] = await group(cluster, Array(size).fill(all));
-  await put(cluster, first, 'big', 'text', 'x'.repeat(STORE_BYTES));
+  await put(cluster, first, 'big', 'text', 'x'.repeat(bytes));
   await cluster.runtime.runFor(10_000);
   const write = () => isWriting && put(cluster, first, 'big', 'now', cluster.runtime.now);
   using _writer = cluster.runtime.timers.every(5, write);
   const before = { ...cluster.network.totalTraffic() };
   const [node] = await add(cluster, { ...all, ...newcomer });
-  expect(seen(node, 'big', 'text')).toHaveLength(STORE_BYTES);
+  expect(seen(node, 'big', 'text')).toHaveLength(bytes);
   await cluster.settle(node.kv.joined());
   for (const { kv } of cluster.nodes) expect(kv.memberlist.memberCount).toBe(size + 1);
   await cluster.runtime.runFor(500);
   const after = cluster.network.totalTraffic();
-  const copies = (kind) => Math.floor((after[kind] - before[kind]) / STORE_BYTES);
+  const copies = (kind) => Math.floor((after[kind] - before[kind]) / bytes);
   return { streams: copies('streamBytes'), packets: copies('sentBytes') };
 }
 
@@ -58,6 +60,10 @@ test.each([
   [10, { newcomer: { fastJoinMinNodes: 11, abortIfFastJoinFails: true } }],
 ])('a join among %i with %j takes three push/pulls, and is not gossiped', async (size, options) => {
   expect(await copiesOfJoin(size, options)).toEqual({ streams: 5, packets: 0 });
+});
+
+test('a large store is copied once', async () => {
+  expect(await copiesOfJoin(4, { bytes: 1_100_000 })).toEqual({ streams: 1, packets: 0 });
 });
 
 test('writes in flight add at most two push/pulls', async () => {
