@@ -7,12 +7,14 @@ import { assert } from '@ml/runtime';
 import type { Outcome } from './matrix.ts';
 import { Member } from './member.ts';
 import { buildNetwork } from './network.ts';
-import { containerIp, SET_UPS } from './table.ts';
+import { containerIp, formsCluster, SET_UPS } from './table.ts';
 
 /** Beyond the longest wait of a start, which is a minute. */
 const ANSWER_LIMIT_MS = 80_000;
 /** A member finds that it is unreachable within this time. */
 const WATCH_MS = 30_000;
+/** A member that finds only itself counts as the first within this time. */
+const FIRST_AFTER_MS = 25_000;
 const STEP_LIMIT_MS = 60_000;
 
 async function until(condition: () => boolean, limitMs: number): Promise<boolean> {
@@ -42,9 +44,12 @@ if (setUp.launcher === 'node --watch') {
   await answer();
 }
 const { firstAnswerMs } = first;
+// A ring answers before its member counts as the first. Until then, the later members would refuse that member too.
+if (setUp.differing !== undefined) await delay(Math.max(0, FIRST_AFTER_MS - (firstAnswerMs ?? 0)));
 const later = firstAnswerMs === undefined ? [] : [new Member(cell, 1), new Member(cell, 2)];
 members.push(...later);
-if (setUp.advertise !== undefined) {
+if (setUp.differing !== undefined) await delay(ANSWER_LIMIT_MS);
+else if (setUp.advertise !== undefined) {
   await delay(WATCH_MS);
   await until(
     () => later.every(({ status }) => setUp.names?.test(status.reason ?? '')),
@@ -55,7 +60,7 @@ if (setUp.advertise !== undefined) {
 const statuses = members.map(({ status }) => status);
 // After the kills, warnings are in order.
 const warnings = [...new Set(members.flatMap((member) => [...member.warnings]))];
-const watched = setUp.advertise ? [first] : [...members];
+const watched = formsCluster(setUp) ? [...members] : [first];
 
 async function restart(signal: 'SIGTERM' | 'SIGKILL'): Promise<Outcome['restarts'][number]> {
   first.signal(signal);
@@ -70,7 +75,7 @@ async function restart(signal: 'SIGTERM' | 'SIGKILL'): Promise<Outcome['restarts
   return { signal, hasValue: first.hasValue === true, hasRejoined };
 }
 
-const isCluster = later.length > 0 && setUp.advertise === undefined;
+const isCluster = later.length > 0 && formsCluster(setUp);
 const restarts = isCluster ? [await restart('SIGTERM'), await restart('SIGKILL')] : [];
 for (const member of later) member.signal('SIGKILL');
 if (later.length > 0) await delay(WATCH_MS);
@@ -82,6 +87,7 @@ const exits = !hasCrashed && (await until(() => first.hasExited, STEP_LIMIT_MS))
 const outcome: Outcome = {
   firstAnswerMs,
   statuses,
+  wasLaterReady: later.some((member) => member.firstAnswerMs !== undefined),
   warnings,
   restarts,
   lapse: watched.find(({ lapse }) => lapse)?.lapse,

@@ -9,13 +9,15 @@ import { BUILD_DIR, INTEROP_DIR } from '../harness/paths.ts';
 import { builtRelease, programOnRelease } from '../harness/releases.ts';
 import { runCommand } from '../harness/run-command.ts';
 import type { Member, Programs } from './member.ts';
-import { COLUMNS, type Column, type SetUp } from './table.ts';
+import { COLUMNS, type Column, formsCluster, holdsLaterMembers, type SetUp } from './table.ts';
 
 /** What a cell has recorded. A time is absent if the event never came. */
 export interface Outcome {
   readonly firstAnswerMs: number | undefined;
   /** Of all members, before two are killed. */
   readonly statuses: readonly Member['status'][];
+  /** Whether a member after the first has been ready at any time. */
+  readonly wasLaterReady: boolean;
   readonly warnings: readonly string[];
   /** Of the first member, if the set-up gives a cluster. */
   readonly restarts: readonly { signal: string; hasValue: boolean; hasRejoined: boolean }[];
@@ -30,7 +32,7 @@ export interface Outcome {
 const TOLERANCE_MS = { early: 2000, late: 10_000 };
 /** Between the starts of two cells, so that their processes do not all load at once. */
 const STAGGER_MS = 2000;
-/** They are true in every set-up here: no member has a secret or a values file, and a busy machine can slow any member. */
+/** They fit every set-up here: few members have a secret, none has a values file, and a busy machine can slow any member. */
 const COMMON_WARNINGS =
   /anybody who|are lost: a values file|values wait|not ready yet|its event loop/;
 const UNSHARE = 'unshare --net --mount --uts --pid --fork --kill-child --mount-proc'.split(' ');
@@ -79,12 +81,14 @@ export function faultsOf(setUp: SetUp, column: Column, outcome: Outcome): readon
   )
     faults.push(`first answer: ${seconds(firstAnswerMs)}, expected ${seconds(expectedMs)}`);
   for (const [index, { members, reason }] of statuses.entries()) {
-    const mustWait = expectedMs === Infinity || (setUp.advertise !== undefined && index > 0);
+    const mustWait = expectedMs === Infinity || (holdsLaterMembers(setUp, column) && index > 0);
     const isRight = mustWait
       ? setUp.names?.test(reason ?? '')
-      : reason === undefined && (members === 3 || setUp.advertise);
+      : reason === undefined && (members === 3 || !formsCluster(setUp));
     if (!isRight) faults.push(`member ${index}: ${reason ?? `ready, and sees ${members}`}`);
   }
+  if (setUp.differing && holdsLaterMembers(setUp, column) && outcome.wasLaterReady)
+    faults.push('a refused member has been ready');
   for (const { signal, hasValue, hasRejoined } of outcome.restarts) {
     if (!hasValue) faults.push(`restarted after ${signal}, it did not read the cluster's value`);
     if (!hasRejoined) faults.push(`restarted after ${signal}, it did not rejoin`);

@@ -1,5 +1,6 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import cluster from 'node:cluster';
+import { createHash } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
@@ -99,16 +100,21 @@ export class Member {
   }
 
   #arguments(): string[] {
-    const { column, isRelease, setUp } = this.#cell;
-    const { join: seeds, host, advertise, network } = setUp;
+    const { column, isRelease, setUp, folder } = this.#cell;
+    const { join: seeds, host, advertise, network, differing } = setUp;
     const name = `m${this.#index}`;
     const port = setUp.port && setUp.port + this.#index;
     const isRestart = this.#isRestart;
-    if (column !== 'sidecar')
-      return [
-        JSON.stringify({ column, isRelease, isRestart, port, name, join: seeds, host, advertise }),
-      ];
+    const label = differing === 'label' ? name : undefined;
+    const secret =
+      differing === 'secret' ? createHash('sha256').update(name).digest('hex') : undefined;
+    const options = { port, name, join: seeds, host, advertise, label, secret };
+    if (column !== 'sidecar') return [JSON.stringify({ column, isRelease, isRestart, ...options })];
+    const secretFile = join(folder, `${name}.secret`);
+    if (secret !== undefined) writeFileSync(secretFile, secret);
     return flagArguments({
+      'secret.file': secret && secretFile,
+      'memberlist.cluster-label': label,
       'memberlist.nodename': name,
       'memberlist.join': seeds,
       'memberlist.bind-addr': host,

@@ -40,7 +40,7 @@ export async function buildNetwork(
     for (const link of ['lo', 'eth0']) ip(`-n m${index} link set ${link} up`);
   }
   if (dns !== undefined) serveDns(dns, listed);
-  if (network === 'machine')
+  if (network !== 'ipv6')
     await Forwarder.start({ host: MACHINE.ipv4, port: FORWARDED_PORT, to: 7946 });
 }
 

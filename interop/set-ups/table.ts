@@ -16,6 +16,8 @@ export interface SetUp {
   /** That of the first member. The others take the next ones. Default: the default ports. */
   readonly port?: number;
   readonly advertise?: string;
+  /** The option of which each member has a value of its own, so that the first refuses the later ones. */
+  readonly differing?: 'secret' | 'label';
   /** Which members the name `app` lists, and whether the server for other domains answers SERVFAIL. */
   readonly dns?: {
     readonly search: readonly string[];
@@ -25,7 +27,7 @@ export interface SetUp {
   readonly launcher?: 'node:cluster' | 'node --watch';
   /** How many seconds the first member waits before it answers, in the order of {@link COLUMNS}. */
   readonly waitS: readonly number[];
-  /** What a member that is never ready must name as the reason. With `advertise`, those are the later ones. */
+  /** What a member that is never ready must name as the reason. With `advertise` or `differing`, those are the later ones. */
   readonly names?: RegExp;
   /** The warnings that fit this set-up. */
   readonly warns?: RegExp;
@@ -53,6 +55,7 @@ const loopback = { ...machine, host: '127.0.0.1' };
 const forwarded = [`${ipv4}:${FORWARDED_PORT}`];
 const pods = { network: 'containers', join: ['dns+app:7946'] } as const;
 const search = ['shop.svc.cluster.local', 'svc.cluster.local', 'cluster.local'];
+const service = { ...pods, dns: { search, lists: 'running' }, ...AFTER_GRACE } as const;
 
 export const SET_UPS: Readonly<Record<string, SetUp>> = {
   localhost: { ...machine, join: ['localhost:7946'], ...AS_SOLE_SEED },
@@ -71,7 +74,7 @@ export const SET_UPS: Readonly<Record<string, SetUp>> = {
   'no network': { network: 'offline', join: ports('localhost'), ...AT_ONCE },
   'IPv6 only': { network: 'ipv6', join: ports(`[${ipv6}]`), ...AT_ONCE },
   'Docker DNS': { ...pods, join: ['app'], dns: { search: [], lists: 'running' }, ...AFTER_GRACE },
-  'Service with unready pods': { ...pods, dns: { search, lists: 'running' }, ...AFTER_GRACE },
+  'Service with unready pods': service,
   'Service of ready pods': {
     ...pods,
     dns: { search, lists: 'ready' },
@@ -92,9 +95,24 @@ export const SET_UPS: Readonly<Record<string, SetUp>> = {
     names: /m0\S* answers there/,
     warns: /./,
   },
+  'wrong secret': { ...service, differing: 'secret', names: /refuses.*another secret/, warns: /./ },
+  'wrong label': { ...service, differing: 'label', names: /refuses.*another label/, warns: /./ },
+  // No member runs on the machine itself, so its forwarded port cuts each connection.
+  'proxy without a backend': {
+    ...service,
+    join: [...service.join, ...forwarded],
+    warns: /still no other members|cannot join/,
+  },
   'node:cluster': { ...machine, join: ports('localhost'), launcher: 'node:cluster', ...AT_ONCE },
   'node --watch': { ...loopback, join: ports('127.0.0.1'), launcher: 'node --watch', ...AT_ONCE },
 };
+
+/** Whether the members of a set-up can join each other. */
+export const formsCluster = ({ advertise, differing }: SetUp): boolean => !(advertise || differing);
+
+/** Whether the members after the first must not stay ready. A memberlist has no data to lose, and ignores a refusal. */
+export const holdsLaterMembers = ({ advertise, differing }: SetUp, column: Column): boolean =>
+  advertise !== undefined || (differing !== undefined && column !== 'joinMemberlist');
 
 export const CELLS: readonly { title: string; row: string; setUp: SetUp; column: Column }[] =
   Object.entries(SET_UPS).flatMap(([row, setUp]) =>
