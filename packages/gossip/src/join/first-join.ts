@@ -17,7 +17,7 @@ export interface FirstJoinOptions {
 
 /**
  * Chooses which seeds get a full state during a newcomer's first join. DNS usually lists every member, so a full state for each
- * would make a deploy cost members² × store. K-37
+ * would make a deploy cost members² × store. K-87
  */
 export class FirstJoin {
   readonly #options: FirstJoinOptions;

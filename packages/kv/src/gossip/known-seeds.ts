@@ -28,7 +28,7 @@ interface KnownSeedsOptions {
 /**
  * Joins the seeds that a newcomer knows as members, once it has a few full states. Those can all be incomplete, because their
  * senders may lack a codec. So the newcomer asks each further seed for its digests, and copies only what they show to be missing.
- * Go members and observers give no digests, and get full states. K-37
+ * Go members and observers give no digests, and get full states. K-87
  */
 export class KnownSeeds {
   readonly #options: KnownSeedsOptions;

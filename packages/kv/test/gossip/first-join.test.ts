@@ -52,6 +52,7 @@ async function copiesOfJoin(
   return { streams: copies('streamBytes'), packets: copies('sentBytes') };
 }
 
+// K-87
 test.each([
   [5, {}],
   [20, {}],
