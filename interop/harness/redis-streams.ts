@@ -33,11 +33,14 @@ export class RedisStreams {
   }
 
   /** Adds entries during a change, and waits until the workers have caught up. */
-  async underLoad(change: () => Promise<unknown>): Promise<{ added: Ids; processed: Ids }> {
+  async underLoad(
+    change: () => Promise<unknown>,
+    everyMs = 100,
+  ): Promise<{ added: Ids; processed: Ids }> {
     const redis = this.#redis;
     const produce = (): Promise<string[]> =>
       Promise.all(STREAMS.map((stream) => redis.xAdd(stream, '*', { item: 'tea' })));
-    const producer = setInterval(produce, 100);
+    const producer = setInterval(produce, everyMs);
     await change().finally(() => clearInterval(producer));
     const newest = await produce();
     const caughtUp = async (): Promise<Ids> => {

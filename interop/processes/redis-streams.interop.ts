@@ -1,7 +1,10 @@
 /** Runs examples/redis-streams under load. */
 
+import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
+import { connect, createServer } from 'node:net';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, test } from 'vitest';
 import { commandsOf } from '../../tools/code-blocks.ts';
 import { Cleanup } from '../harness/cleanup.ts';
@@ -14,41 +17,81 @@ import { Terminals } from '../harness/terminals.ts';
 const EXAMPLE = join(REPOSITORY_DIR, 'examples/redis-streams');
 const WAIT_MS = 60_000;
 
-test('deploys and scaling process each entry once, and a kill loses none', async () => {
-  await using cleanup = new Cleanup();
-  await runCommand(['npm', 'run', 'bundle'], EXAMPLE);
-  const redis = await RedisStreams.start('127.0.0.1', cleanup);
+/** A relay to Redis that delays each request. `silence()` makes its open connections drop them. */
+async function slowLink(url, delayMs, cleanup) {
+  const open = new Set();
+  const relay = createServer((client) => {
+    const server = connect(Number(new URL(url).port), '127.0.0.1');
+    open.add(client);
+    client.on(
+      'data',
+      (bytes) => open.has(client) && setTimeout(() => server.write(bytes), delayMs),
+    );
+    client.on('error', () => {}).on('close', () => server.destroy());
+    server.on('error', () => {}).pipe(client);
+  }).listen(0, '127.0.0.1');
+  await once(relay, 'listening');
+  cleanup.defer(() => void relay.close());
+  return { url: `redis://127.0.0.1:${relay.address().port}`, silence: () => open.clear() };
+}
 
-  const workers = [];
-  let count = 0;
-  const JOIN = Array.from({ length: 6 }, (_, at) => `127.0.0.1:${7946 + at}`).join();
-  async function add() {
-    const name = `worker-${count++}`;
-    const env = {
-      NAME: name,
-      JOIN,
-      REDIS_URL: redis.url,
-      CLUSTER_SECRET: 'only-for-this-test-'.repeat(2),
+test.each([0, 300])(
+  'with %i ms of work, each entry is recorded once through deploys and faults',
+  async (workMs) => {
+    await using cleanup = new Cleanup();
+    await runCommand(['npm', 'run', 'bundle'], EXAMPLE);
+    const redis = await RedisStreams.start('127.0.0.1', cleanup);
+    const link = await slowLink(redis.url, workMs, cleanup);
+    const expectEachOnce = async (change) => {
+      const { processed, added } = await redis.underLoad(change, Math.max(100, workMs));
+      expect(processed).toEqual(added);
     };
-    const program = { command: process.execPath, args: [join(EXAMPLE, 'dist/consumer.mjs')] };
-    workers.push(cleanup.use(await ManagedProcess.start({ name, env, ...program })));
-    await workers.at(-1).line(/^processed/, WAIT_MS);
-  }
-  const remove = async () => expect((await workers.shift().stop(WAIT_MS)).code).toBe(0);
 
-  const [surge, inPlace] = [
-    [add, remove],
-    [remove, add],
-  ].map((pair) => [pair, pair, pair].flat());
-  const deployed = await redis.underLoad(async () => {
-    for (const step of [add, add, add, ...surge, add, add, remove, remove, ...inPlace])
-      await step();
-  });
-  expect(deployed.processed).toEqual(deployed.added);
+    const workers = [];
+    const started = [];
+    const JOIN = Array.from({ length: 6 }, (_, at) => `127.0.0.1:${7946 + at}`).join();
+    async function add() {
+      const name = `worker-${started.length}`;
+      const env = {
+        NAME: name,
+        JOIN,
+        REDIS_URL: link.url,
+        CLUSTER_SECRET: 'only-for-this-test-'.repeat(2),
+      };
+      const program = { command: process.execPath, args: [join(EXAMPLE, 'dist/consumer.mjs')] };
+      workers.push(cleanup.use(await ManagedProcess.start({ name, env, ...program })));
+      started.push(workers.at(-1));
+      await workers.at(-1).line(/^processed/, WAIT_MS);
+    }
+    const remove = async () => expect((await workers.shift().stop(WAIT_MS)).code).toBe(0);
 
-  const killed = await redis.underLoad(() => workers.shift().kill());
-  expect(killed.processed.map((ids) => [...new Set(ids)])).toEqual(killed.added);
-}, 300_000);
+    const [surge, inPlace] = [
+      [add, remove],
+      [remove, add],
+    ].map((pair) => [pair, pair, pair].flat());
+    await expectEachOnce(async () => {
+      for (const step of [add, add, add, ...surge, add, add, remove, remove, ...inPlace])
+        await step();
+    });
+    expect(started.flatMap((one) => one.lines()).join('\n')).not.toContain('Redis refused');
+
+    await expectEachOnce(async () => {
+      workers[0].pause();
+      await sleep(25_000);
+      workers[0].resume();
+      await workers[0].line(/while this process was paused/, WAIT_MS);
+    });
+    await expectEachOnce(async () => {
+      await workers.shift().kill();
+      link.silence();
+    });
+    await expectEachOnce(async () => {
+      await Promise.all([remove(), remove()]);
+      await add();
+    });
+  },
+  300_000,
+);
 
 test('its README works as written', async () => {
   await using terminals = await Terminals.in(EXAMPLE);

@@ -9,6 +9,15 @@ spec:
   selector: { app: consumers }
   ports: [{ name: gossip, port: 7946 }]
 ---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: consumers
+spec:
+  maxUnavailable: 1
+  selector:
+    matchLabels: { app: consumers }
+---
 apiVersion: apps/v1
 kind: Deployment
 metadata:
@@ -24,6 +33,12 @@ spec:
       labels: { app: consumers }
     spec:
       terminationGracePeriodSeconds: 30
+      topologySpreadConstraints:
+        - topologyKey: kubernetes.io/hostname
+          maxSkew: 1
+          whenUnsatisfiable: ScheduleAnyway
+          labelSelector:
+            matchLabels: { app: consumers }
       containers:
         - name: consumer
           image: consumer:1

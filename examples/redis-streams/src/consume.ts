@@ -1,43 +1,38 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Values } from '@ml/kv';
 import type { RedisClientType } from '@redis/client';
 
 const BATCH_SIZE = 100;
 const POLL_MS = 200;
-/** Each write is gossiped to all members. After a crash, the entries of up to this time are processed again. */
-const CHECKPOINT_MS = 5000;
 
-interface Consumer {
-  readonly redis: Pick<RedisClientType, 'xRange'>;
-  /** The id of each stream's last processed entry. */
-  readonly offsets: Values<string>;
-  readonly handle: (stream: string, id: string) => Promise<void>;
-}
+/**
+ * Records an entry and advances the offset in one step, but only if the offset is still the one that the task has read.
+ * RPUSH stands for the result of your work. It is not idempotent, so the list would show an entry that was recorded twice.
+ */
+const RECORD = `
+  if (redis.call('GET', KEYS[1]) or '0-0') ~= ARGV[1] then return 0 end
+  redis.call('RPUSH', KEYS[2], ARGV[2])
+  redis.call('SET', KEYS[1], ARGV[2])
+  return 1`;
 
-/** Processes a stream's entries in order, from its offset on, until the signal aborts. */
+/** Processes a stream's entries in order, from its offset on, until the signal aborts. After an error, `runPerKey()` calls it again. */
 export async function consume(
-  { redis, offsets, handle }: Consumer,
+  redis: Pick<RedisClientType, 'get' | 'xRange' | 'eval'>,
   stream: string,
   signal: AbortSignal,
 ): Promise<void> {
-  let offset = (await offsets.get(stream)) ?? '0-0';
-  let saved = { offset, at: performance.now() };
-  const save = async (): Promise<void> => {
-    if (offset !== saved.offset) await offsets.set(stream, offset);
-    saved = { offset, at: performance.now() };
-  };
-  try {
-    while (!signal.aborted) {
-      const entries = (await redis.xRange(stream, `(${offset}`, '+', { COUNT: BATCH_SIZE })) ?? [];
-      for (const { id } of entries) {
-        await handle(stream, id);
-        offset = id;
-      }
-      if (performance.now() - saved.at >= CHECKPOINT_MS) await save();
-      if (entries.length < BATCH_SIZE) await sleep(POLL_MS, undefined, { signal });
+  const offsetKey = `offset:${stream}`;
+  let offset = (await redis.get(offsetKey)) ?? '0-0';
+  while (!signal.aborted) {
+    const entries = (await redis.xRange(stream, `(${offset}`, '+', { COUNT: BATCH_SIZE })) ?? [];
+    for (const { id } of entries) {
+      // A whole batch of slow work could outlast the shutdown.
+      if (signal.aborted) return;
+      const keys = [offsetKey, `processed:${stream}`];
+      if ((await redis.eval(RECORD, { keys, arguments: [offset, id] })) === 0)
+        throw new RangeError(`Redis refused ${id} of ${stream}: the offset is no longer ${offset}`);
+      offset = id;
+      console.log(`processed ${id} of ${stream}`);
     }
-  } finally {
-    // The stream's next task starts only after this write, and reads it.
-    await save();
+    if (entries.length < BATCH_SIZE) await sleep(POLL_MS, undefined, { signal });
   }
 }

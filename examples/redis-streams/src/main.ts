@@ -13,30 +13,22 @@ const {
   REDIS_URL = 'redis://127.0.0.1:6379',
 } = process.env;
 const STREAMS = Array.from({ length: 12 }, (_, at) => `orders:${at}`);
-const OFFSETS = 'offsets/';
 
-const redis = createClient({ url: REDIS_URL });
+const redis = createClient({
+  url: REDIS_URL,
+  // After a failover, a connection can stay open and silent. The client replaces it, and pings keep an idle one in use.
+  socket: { socketTimeout: 10_000, reconnectStrategy: 500 },
+  pingInterval: 3000,
+});
 redis.on('error', (error: Error) => console.error(`Redis: ${error.message}`));
 await redis.connect();
 
 const kv = await joinKv({ name: NAME, host: HOST, join: JOIN.split(','), secret: CLUSTER_SECRET });
 const ring = await joinRing({ kv, name: 'consumers' });
-const offsets = kv.values<string>({ prefix: OFFSETS });
-
-/** Stands for your work. It is not idempotent, so the list shows an entry that was processed twice. */
-async function handle(stream: string, id: string): Promise<void> {
-  await redis.rPush(`processed:${stream}`, id);
-  console.log(`processed ${id} of ${stream}`);
-}
-
-ring.runPerKey(
-  STREAMS,
-  (stream, { signal }) => consume({ redis, offsets, handle }, stream, signal),
-  {
-    balance: true,
-    handover: { checkpointPrefix: OFFSETS },
-  },
-);
+ring.runPerKey(STREAMS, (stream, { signal }) => consume(redis, stream, signal), {
+  balance: true,
+  handover: {},
+});
 
 // For a readiness probe.
 const server = createServer(async (_, response) => {
