@@ -14,15 +14,17 @@ export function tasksHeadline({
   unassignedKeys,
 }: TasksView): string {
   const unknown = workers.filter((worker) => worker.states === undefined).length;
+  const dead = workers.filter((worker) => worker.dead).length;
   if (unknown === workers.length) return 'No worker answers';
   return [
-    `${count(taskCount(states), 'task')} on ${count(workers.length - unknown, 'worker')}`,
+    `${count(taskCount(states), 'task')} on ${count(workers.length - unknown - dead, 'worker')}`,
     ...['failing', 'unserved', 'waiting', 'stopping'].map(
       (state) => states[state] && `${grouped(states[state])} ${state}`,
     ),
     duplicateKeys && `${count(duplicateKeys, 'key')} with two tasks`,
     unassignedKeys && `${count(unassignedKeys, 'key')} without a task`,
     unknown && `${count(unknown, 'worker')} unknown`,
+    dead && `${count(dead, 'worker')} dead`,
   ]
     .filter(Boolean)
     .join(', ');
@@ -41,7 +43,8 @@ export function tasksVerdict({
 }
 
 /** `1 failing, 7 running` */
-export function workerWords({ states }: TasksView['workers'][number]): string {
+export function workerWords({ states, dead }: TasksView['workers'][number]): string {
+  if (dead) return 'dead: its keys have moved';
   if (states === undefined) return 'unknown: it does not answer';
   const parts = Object.entries(states).map(([state, tasks]) => `${grouped(tasks)} ${state}`);
   return parts.join(', ') || 'no tasks';

@@ -7,10 +7,17 @@ const NOT_STARTED = ['waiting', 'unserved'];
 /** The states that need attention, the least urgent first. */
 const URGENCY = ['stopping', 'waiting', 'unserved', 'failing'];
 
-/** Joins the workers' reports. An instance that has no task in them and has not answered is unknown. */
+/**
+ * Joins the workers' reports. An instance that has no task in them and has not answered is unknown. It is dead instead if its
+ * heartbeat has expired, and the reports account for all keys.
+ */
 export function summarize(
   reports: readonly TaskReport[],
-  instances: readonly { readonly id: string; readonly hasAnswered: boolean }[],
+  instances: readonly {
+    readonly id: string;
+    readonly hasAnswered: boolean;
+    readonly hasExpired: boolean;
+  }[],
 ): Omit<TasksView, 'at' | 'hasTasks'> {
   const calls = [...groupBy(reports, ({ call }) => call).values()].map(summarizeCall);
   const urgency = ({ duplicate, state }: TaskView): number =>
@@ -22,15 +29,18 @@ export function summarize(
         urgency(b) - urgency(a) || compareNames(a.key, b.key) || compareNames(a.worker, b.worker),
     );
   const byWorker = groupBy(tasks, ({ worker }) => worker);
-  const unknown = new Set(
-    instances.flatMap(({ id, hasAnswered }) => (hasAnswered || byWorker.has(id) ? [] : [id])),
-  );
-  const ids = [...reports.map(({ instance }) => instance), ...instances.map(({ id }) => id)];
-  const workers = [...new Set(ids)]
-    .sort(compareNames)
-    .map((id) => ({ id, states: unknown.has(id) ? undefined : statesOf(byWorker.get(id) ?? []) }));
   const total = (field: 'duplicateKeys' | 'unassignedKeys'): number =>
     calls.reduce((sum, call) => sum + call[field], 0);
+  const hasAllKeys = calls.length > 0 && total('unassignedKeys') === 0;
+  const [unknown, dead] = [new Set<string>(), new Set<string>()];
+  for (const { id, hasAnswered, hasExpired } of instances)
+    if (!(hasAnswered || byWorker.has(id))) (hasExpired && hasAllKeys ? dead : unknown).add(id);
+  const ids = [...reports.map(({ instance }) => instance), ...instances.map(({ id }) => id)];
+  const workers = [...new Set(ids)].sort(compareNames).map((id) => ({
+    id,
+    states: unknown.has(id) ? undefined : statesOf(byWorker.get(id) ?? []),
+    ...(dead.has(id) && { dead: true }),
+  }));
   return {
     states: statesOf(tasks),
     duplicateKeys: total('duplicateKeys'),
@@ -41,7 +51,7 @@ export function summarize(
   };
 }
 
-/** The tasks whose key contains `search`, or whose worker or state it names. */
+/** The tasks whose key or worker contains `search`, or whose state it names. */
 export function pageOf(
   view: TasksView,
   {
@@ -50,10 +60,12 @@ export function pageOf(
     limit,
   }: { readonly search: string; readonly offset: number; readonly limit: number },
 ): TasksView {
+  // The whole name of worker-1 must not also find worker-10.
+  const isWorker = view.workers.some(({ id }) => id === search);
+  const hasName = (worker: string): boolean =>
+    isWorker ? worker === search : worker.includes(search);
   const found = view.tasks
-    .filter(
-      ({ key, worker, state }) => key.includes(search) || worker === search || state === search,
-    )
+    .filter(({ key, worker, state }) => key.includes(search) || hasName(worker) || state === search)
     .sort((a, b) => Number(b.key === search) - Number(a.key === search));
   return { ...view, matches: found.length, tasks: found.slice(offset, offset + limit) };
 }

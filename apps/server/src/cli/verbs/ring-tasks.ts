@@ -34,7 +34,9 @@ export const ringTasks: Verb = {
 };
 
 function tasksText(view: TasksView): string {
-  const { hasTasks, workers, tasks, matches } = view;
+  const { hasTasks, notJoined, workers, tasks, matches } = view;
+  if (!hasTasks && notJoined !== undefined)
+    return lines([`This console has not joined the workers: ${notJoined}.`]);
   if (!hasTasks)
     return lines([
       'No worker reports tasks of runPerKey() in this ring. Workers do that from 0.7.0 on.',

@@ -18,7 +18,7 @@ const taskSchema = z.object({
       'Tells several calls of runPerKey() apart: the name of the handover, or a number. Empty for the first.',
     ),
   worker: z.string().describe('The id of its instance.'),
-  state: z.string(),
+  state: z.string().describe('A task that keeps failing is `failing` during its next attempt too.'),
   failures: count,
   lastError: z
     .string()
@@ -38,6 +38,10 @@ export const tasksSchema = z
     hasTasks: z
       .boolean()
       .describe('Whether a worker has ever told this node of a call of runPerKey() on the ring.'),
+    notJoined: z
+      .string()
+      .optional()
+      .describe('Why this node has not joined the workers. Absent once it has.'),
     states,
     duplicateKeys: count,
     unassignedKeys: count
@@ -49,6 +53,12 @@ export const tasksSchema = z
         states: states
           .optional()
           .describe('Absent if unknown: the worker did not answer, or is older than 0.7.0.'),
+        dead: z
+          .boolean()
+          .optional()
+          .describe(
+            'True if its heartbeat has expired, it does not answer, and other workers list all keys.',
+          ),
       }),
     ),
     matches: count.describe('The number of tasks that match `search`.'),

@@ -40,7 +40,7 @@ export class TaskSurveys {
 
   /** Asks members and not only instances, because a worker that drains has left the ring. */
   async #ask(ring: RingWatch): Promise<TasksView> {
-    const { memberlist, taskChannel, runtime } = this.#watch.cluster.kv;
+    const { memberlist, taskChannel, runtime, joinState, isolation } = this.#watch.cluster.kv;
     const members = memberlist?.members() ?? [];
     const answers = await Promise.all(
       // ml-server runs no tasks, so one that is down need not delay the answer.
@@ -51,15 +51,19 @@ export class TaskSurveys {
     const at = runtime.clock.unixMs();
     this.#watch.see(ring.key);
     const addrs = members.map(({ address }) => formatAddress(address));
-    const instances = ring.now(at).inspection.instances.map(({ id, addr }) => {
+    const { inspection } = ring.now(at);
+    const instances = inspection.instances.map(({ id, addr }, position) => {
       // The processes of one host have one name by default, so an answer may be that of a sidecar.
       const own = members.flatMap(({ name }, index) =>
         isMemberOf(name, id) || addrs[index] === addr ? [answers[index]] : [],
       );
       const hasAnswered =
         own.length > 0 ? !own.includes(undefined) : reports.some(({ instance }) => instance === id);
-      return { id, hasAnswered };
+      return { id, hasAnswered, hasExpired: !inspection.isFresh(position, at) };
     });
-    return { at, hasTasks: this.#withTasks.has(ring), ...summarize(reports, instances) };
+    const isIsolated =
+      joinState.type === 'unknown' || (joinState.type === 'alone' && isolation !== undefined);
+    const notJoined = isIsolated ? joinState.reason : undefined;
+    return { at, notJoined, hasTasks: this.#withTasks.has(ring), ...summarize(reports, instances) };
   }
 }

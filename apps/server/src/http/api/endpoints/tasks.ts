@@ -13,7 +13,10 @@ export const tasksEndpoint: Endpoint = endpoint({
   summary: 'The tasks of runPerKey() in a ring, as its workers report them',
   query: z.object({
     ring,
-    search: z.string().default('').describe('A part of a key, the id of a worker, or a state.'),
+    search: z
+      .string()
+      .default('')
+      .describe('A part of a key or of the id of a worker, or a state.'),
     offset: integer.default(0).describe('How many matches to skip.'),
     limit: integer.max(MAX_TASKS_PER_PAGE).default(100),
   }),
