@@ -17,8 +17,8 @@ async function run(task, options) {
   stays.ring.runPerKey(keys, async () => seen.found.push(await read()), options);
   const tasks = ring.runPerKey(
     keys,
-    async (_key, { signal }) => {
-      await task({ kv, ring, tasks, signal, checkpoint });
+    async (key, { signal }) => {
+      await task({ key, kv, ring, tasks, signal, checkpoint });
       seen.hasEnded = true;
     },
     options,
@@ -53,6 +53,14 @@ describe.each([{}, { handover: { checkpointPrefix: 'at/' } }])('with %o', (optio
     await runtime.runFor(22_000);
     expect([seen.hasEnded, await read()]).toEqual([true, 1]);
     if (options.handover) expect(seen.found).toEqual([1]);
+  });
+
+  test('a task that races its work against an awaited shutdown gets a second', async () => {
+    const { seen, read } = await run(async ({ kv, key }) => {
+      const work = sleep(kv.runtime, 900).then(() => kv.values().set(`at/${key}`, 1));
+      await Promise.race([work, (async () => await kv.shutdown())()]);
+    }, options);
+    expect([seen.hasEnded, await read()]).toEqual([true, 1]);
   });
 
   test.each(['close', Symbol.asyncDispose])('a task can await its own %s', async (method) => {

@@ -46,3 +46,11 @@ test.each([
     await expect.poll(seen, { timeout: 10_000 }).toEqual(['left', [], 1]);
   },
 );
+
+test('a task can await its own shutdown under fake timers that stand still', async () => {
+  vi.useFakeTimers();
+  const kv = await joinKv(local);
+  const ring = await joinRing({ kv, name: 'workers' });
+  await new Promise((resolve) => ring.runPerKey(['a'], async () => resolve(await kv.shutdown())));
+  expect(kv.state.type).toBe('terminated');
+});

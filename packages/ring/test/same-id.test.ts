@@ -93,7 +93,7 @@ test.each([10_000, 11_000])(
   },
 );
 
-test('a restart at another address after a crash is ready, and runs its tasks, after 3 s', async () => {
+test('a restart at another address after a crash is ready, and runs its tasks, after 4 s', async () => {
   const { runtime, all, register, isReady } = await twins(3);
   const [other, crashed, restarted] = all;
   await runtime.settle(register(other, { instance: { id: 'other' } }));
@@ -102,7 +102,7 @@ test('a restart at another address after a crash is ready, and runs its tasks, a
   const { owned } = crashed.tasks;
   await runtime.settle(crashed.kv.close());
   await runtime.settle(register(restarted));
-  await runtime.runFor(3200);
+  await runtime.runFor(4200);
   expect(restarted.tasks.owned).toEqual(owned);
   expect(await isReady(restarted)).toBe(true);
 });
@@ -151,4 +151,40 @@ test("a classic instance with a server's period that restarts after a crash, and
   await runtime.settle(restarted.kv.shutdown());
   await runtime.runFor(1000);
   expect(other.ring.ring.instance('twin')).toBeUndefined();
+});
+
+test.each([
+  ['basic', 2000],
+  ['classic', 2000],
+  ['basic', 5000],
+])(
+  'failed restarts do not renew a crashed %s instance with a period of %i ms',
+  async (lifecycler, heartbeatPeriodMs) => {
+    const { runtime, all, register } = await twins(8);
+    const [other, crashed, ...restarts] = all;
+    const options = { lifecycler, config: { heartbeatPeriodMs } };
+    await runtime.settle(register(other, { ...options, instance: { id: 'other' } }));
+    await runtime.settle(register(crashed, options));
+    await runtime.runFor(5000);
+    await runtime.settle(crashed.kv.close());
+    for (const restart of restarts) {
+      await runtime.settle(register(restart, options));
+      await runtime.settle(restart.ring.shutdown());
+      await runtime.runFor(2000);
+    }
+    expect(other.tasks.owned).toHaveLength(KEYS.length);
+  },
+);
+
+test('with a long period, a younger process that soon stops disturbs no task', async () => {
+  const { runtime, all, register } = await twins(2);
+  const [younger, older] = all;
+  const options = { config: { heartbeatPeriodMs: 15_000 } };
+  await runtime.settle(register(older, options));
+  await runtime.runFor(3000);
+  await runtime.settle(register(younger, options));
+  await runtime.runFor(500);
+  await runtime.settle(younger.kv.shutdown());
+  await runtime.runFor(1000);
+  expect([older.starts, older.tasks.owned.length]).toEqual([KEYS.length, KEYS.length]);
 });

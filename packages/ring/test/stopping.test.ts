@@ -131,3 +131,21 @@ test('a last member with only a ring does not warn of lost values', async () => 
   await runtime.settle(kv.shutdown());
   expect(warnings().join()).not.toContain('lost');
 });
+
+test.each([
+  ['runs', () => {}, false],
+  ['has left', (other) => other.kv.shutdown(), true],
+  ['has crashed', (other) => other.kv.close(), true],
+])(
+  'long after a shutdown, owner() considers that the other instance %s',
+  async (_, stop, isLast) => {
+    const { runtime, grow } = cluster();
+    const [other, { kv, ring }] = await grow(2);
+    void stop(other);
+    await runtime.runFor(15_000);
+    await runtime.settle(kv.shutdown());
+    await runtime.runFor(25_000);
+    if (isLast) expect(ring.owner('key').id).toBe('i2');
+    else expect(() => ring.owner('key')).toThrow('heartbeat');
+  },
+);

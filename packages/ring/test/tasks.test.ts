@@ -1,3 +1,4 @@
+import { AsyncLocalStorage } from 'node:async_hooks';
 import { memoryMetrics } from '@ml/metrics';
 import { AbortedError, sleep } from '@ml/runtime';
 import { describe, expect, test } from 'vitest';
@@ -216,4 +217,16 @@ test('the metrics sum the calls on a ring, and the handle has the last error', a
   expect(metrics.series('ml_ring_tasks').map(({ value }) => value)).toEqual([0, 0, 0, 0, 0, 0]);
   expect(signals[1].reason).toBeInstanceOf(AbortedError);
   expect(signals[1].reason).toMatchObject({ name: 'AbortedError', code: 'ML_ABORTED' });
+});
+
+test('a task has the async context of runPerKey(), and not that of setKeys()', async () => {
+  const { start, runFor } = workers();
+  const ring = await start('a');
+  const context = new AsyncLocalStorage();
+  const seen = [];
+  const tasks = context.run('start', () => ring.runPerKey([], () => seen.push(context.getStore())));
+  await runFor(100);
+  context.run('request', () => tasks.setKeys(['new']));
+  await runFor(100);
+  expect(seen).toEqual(['start']);
 });

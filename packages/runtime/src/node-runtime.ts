@@ -1,4 +1,5 @@
 import { randomBytes } from 'node:crypto';
+import { clearTimeout as clearNodeTimeout, setTimeout as setNodeTimeout } from 'node:timers';
 import { DeadlineTimer, type Timeouts } from './deadline-timer.ts';
 import { type Logger, loggerOf, silentLogger } from './log.ts';
 import { numberOf } from './number.ts';
@@ -6,6 +7,10 @@ import { checkOptions, warnOfArgument } from './options.ts';
 import { seededRandom } from './random.ts';
 import { repeatTimer } from './repeating-timer.ts';
 import type { Clock, Runtime, Timer, Timers } from './runtime.ts';
+import { setUnfakedTimers } from './unfaked-timers.ts';
+
+/** Copied at load time, because fake timers can replace the exports of `node:timers` too. */
+const real = { setTimeout: setNodeTimeout, clearTimeout: clearNodeTimeout };
 
 /** Options of {@link nodeRuntime}. */
 export interface NodeRuntimeOptions {
@@ -35,7 +40,25 @@ export function nodeRuntime(options: NodeRuntimeOptions = {}): Runtime {
     after,
     every: (ms, run, repeat) => repeatTimer({ after, clock, random: jitter }, ms, run, repeat),
   };
+  setUnfakedTimers(timers, {
+    every: timers.every,
+    after: (ms, run) => afterEither(timers, ms, run),
+  });
   return { clock, timers, random, log };
+}
+
+/** Sets a timer that may be fake and a real one. The first to fire cancels the other. */
+function afterEither(timers: Timers, ms: number, run: () => void): Timer {
+  const cancel = (): void => {
+    timer[Symbol.dispose]();
+    real.clearTimeout(handle);
+  };
+  const fire = (): void => {
+    cancel();
+    run();
+  };
+  const [timer, handle] = [timers.after(ms, fire), real.setTimeout(fire, ms)];
+  return { deadline: timer.deadline, [Symbol.dispose]: cancel };
 }
 
 function logOf(given: Logger | undefined): Logger {

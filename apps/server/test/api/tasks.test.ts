@@ -1,5 +1,6 @@
 import { createMemberlistKv } from '@ml/kv';
 import { joinRing } from '@ml/ring';
+import { sleep } from '@ml/runtime';
 import { expect, test, vi } from 'vitest';
 import { ringTasks } from '../../src/cli/verbs/ring-tasks.ts';
 import { tasksSchema } from '../../src/contract/schema/tasks.ts';
@@ -125,4 +126,42 @@ test('a key cannot send control characters to the terminal', async () => {
   const { command } = await fleet(({ ring }) => ring.runPerKey(['red\u001b[31m'], forever));
   const { code, text } = await command();
   expect([code, text.includes('red'), text.includes('\u001b')]).toEqual([0, true, false]);
+});
+
+test('a task that keeps timing out is failing until an attempt outlasts the last one', async () => {
+  const error = new TypeError('fetch failed', { cause: { code: 'ETIMEDOUT' } });
+  let attempts = 0;
+  const { runtime, workers, command } = await fleet(
+    ({ kv, ring }) =>
+      ring.runPerKey(['hook'], async () => {
+        await (++attempts > 3 ? forever() : sleep(kv.runtime, 20_000));
+        throw error;
+      }),
+    ['a'],
+  );
+  await runtime.runFor(55_000);
+  expect(await command()).toEqual({
+    code: 3,
+    text: expect.stringMatching(/hook +a +failing +TypeError ETIMEDOUT/),
+  });
+  expect(workers[0].tasks.list()).toMatchObject([{ state: 'running', failures: 2 }]);
+  await runtime.runFor(40_000);
+  expect((await command()).code).toBe(0);
+});
+
+test("finds a part of a worker's name, and only one worker for its whole name", async () => {
+  const run = ({ ring }) => ring.runPerKey(KEYS, forever, { balance: true });
+  const { ask } = await fleet(run, ['pod-1', 'pod-10', 'other']);
+  expect((await ask({ search: 'pod' })).matches).toBe(16);
+  expect((await ask({ search: 'pod-1' })).matches).toBe(8);
+});
+
+test('a dead worker whose keys all run elsewhere is not unknown', async () => {
+  const { runtime, command, workers } = await fleet(({ ring }) => ring.runPerKey(KEYS, forever));
+  await runtime.settle(workers[0].kv.close());
+  await runtime.runFor(65_000);
+  expect(await command()).toEqual({
+    code: 0,
+    text: expect.stringMatching(/^24 tasks on 2 workers, 1 worker dead\n/),
+  });
 });

@@ -137,7 +137,9 @@ export class VectorGossiper implements Disposable {
     this.#timer = this.#context.runtime.timers.after(this.#roundMs, () => this.#round());
     const heartbeats = this.table.arrivedAfter(this.#recentSince);
     // An empty vector fetches a heartbeat that is due. Pushing alone would take twice as long to reach everybody.
-    if (heartbeats.length === 0 && !this.table.hasArrivalBefore(periodAgo + maxDelayMs / 2)) return;
+    // A standby has written nothing, and must soon learn whether the process with its id still runs.
+    const isDue = this.table.isEmpty || this.table.hasArrivalBefore(periodAgo + maxDelayMs / 2);
+    if (heartbeats.length === 0 && !isDue) return;
     for (const peer of this.#nextPeers()) this.#send(peer, { heartbeats });
   }
 

@@ -46,7 +46,7 @@ interface Member {
   readonly warmUp: WarmUp;
   readonly own: OwnEntry;
   readonly metrics: Registerer;
-  /** Its `flush`. */
+  /** Tracks the running call of `flush`. */
   readonly callbacks: Callbacks;
 }
 
@@ -59,12 +59,14 @@ export class FollowedRing implements JoinedRing {
   readonly #kv: RingStore;
   readonly #ids: IdDetector;
   readonly #tasks = new Set<AnyRunner>();
-  /** Of the reader, which an observer has too. */
+  /** Aborts when the ring is closed. The instance's phases cannot tell that, because an observer has none. */
   readonly #closed = new AbortController();
   #preparing: Promise<void> | undefined;
   #leaving: Promise<void> | undefined;
   /** The instance as it was when its store began to leave, if it had keys. */
   #lastOwner: InstanceDesc | undefined;
+  /** The last heartbeat of each instance that had no keys at that time, by id. */
+  readonly #keyless = new Map<string, number>();
   #shutdown: Promise<void> | undefined;
   #refusal: ForeignRingError | undefined;
 
@@ -83,7 +85,10 @@ export class FollowedRing implements JoinedRing {
     }
     this.#attachment = kv.dependents?.add({
       leave: (deadline) => {
-        this.#lastOwner = this.#candidates().find((instance) => this.#isSelf(instance));
+        const candidates = this.#candidates();
+        this.#lastOwner = candidates.find((instance) => this.#isSelf(instance));
+        for (const { id, heartbeatUnixS } of ring.instances) this.#keyless.set(id, heartbeatUnixS);
+        for (const { id } of candidates) this.#keyless.delete(id);
         return this.#leaveBefore(deadline);
       },
       onAwaited: (stack) => this.#onAwaited(stack),
@@ -102,7 +107,10 @@ export class FollowedRing implements JoinedRing {
       return this.ring.owners.ownerOf(place);
     } catch (error) {
       // The last member still answers the requests that are in flight.
-      if (this.#lastOwner !== undefined && this.#candidates().length === 0) return this.#lastOwner;
+      if (this.#lastOwner !== undefined && !this.#hasSuccessor) return this.#lastOwner;
+      const pausedUnixMs = this.#pausedSinceUnixMs;
+      const beforePause = pausedUnixMs && this.ring.owners.ownerAt(place, pausedUnixMs);
+      if (beforePause) return beforePause;
       // The others have just gone, and this instance is about to take its keys back.
       const own = this.lifecycler?.entry;
       const isWithheld =
@@ -147,6 +155,8 @@ export class FollowedRing implements JoinedRing {
       runtime: this.#kv.runtime,
       ring: this.ring,
       hasExpired: (addr) => hasExpired(this.ring, addr),
+      heartbeatTimeoutMs: this.ring.view.freshness.timeoutMs,
+      isWaking: () => this.#pausedSinceUnixMs !== undefined,
       instanceId: member.lifecycler.entry.id,
       channel: this.#kv.taskChannel,
       siblings: this.#tasks,
@@ -286,11 +296,29 @@ export class FollowedRing implements JoinedRing {
     return `the ring has ${length} of ${minInstances} instances that can own keys`;
   }
 
+  /** Whether another instance has remained after the leave. Its health cannot tell, as a closed store gets no heartbeats. */
+  get #hasSuccessor(): boolean {
+    return this.ring.instances.some(
+      (one) => canOwn(one) && this.#keyless.get(one.id) !== one.heartbeatUnixS,
+    );
+  }
+
+  /**
+   * The time of this instance's last heartbeat, if that has expired only because the process has just been paused. The
+   * heartbeats of the others then look expired too, which says nothing about their health.
+   */
+  get #pausedSinceUnixMs(): number | undefined {
+    const own = this.#member?.own;
+    const entry = own?.isHeartbeatDue && own.isInRing && this.ring.instance(own.entry.id);
+    if (!(entry && this.#isSelf(entry) && hasExpired(this.ring, entry.addr))) return undefined;
+    return entry.heartbeatUnixS * 1000;
+  }
+
   /** The instances that can own keys. */
   #candidates(): readonly InstanceDesc[] {
     const { ring } = this;
     const healthy = ring.instances.length === 0 ? [] : ring.getAllHealthy(Write).instances;
-    return healthy.filter(({ tokens, readOnly }) => !(tokens.isEmpty || readOnly));
+    return healthy.filter(canOwn);
   }
 
   async *#tablesForTasks(member: Member, signal: AbortSignal): AsyncGenerator<OwnerTable> {
@@ -304,7 +332,7 @@ export class FollowedRing implements JoinedRing {
 
   #isSelf({ id, addr }: InstanceDesc): boolean {
     const own = this.#member?.own;
-    // A younger process with our id puts its address in the entry until our next heartbeat. R-51
+    // A younger process with our id can put its address in the entry until our next heartbeat. R-51
     return id === own?.entry.id && !own.isStandby && (addr === own.entry.addr || own.isInRing);
   }
 
@@ -334,6 +362,10 @@ export class FollowedRing implements JoinedRing {
       owners.tableWithout(lifecycler.entry.id).ownerOf(placeOf(key, this.#ids));
     await warmUp.run({ willOwn, currentOwner }, signal);
   }
+}
+
+function canOwn({ state, tokens, readOnly }: InstanceDesc): boolean {
+  return state === 'ACTIVE' && !(tokens.isEmpty || readOnly);
 }
 
 function hasExpired(ring: WatchedRing, addr: string): boolean {

@@ -34,22 +34,31 @@ import { WarmUp } from './warm-up.ts';
 import { joinObstacle, withholding } from './withholding.ts';
 
 /**
- * From this heartbeat period on, a restarted process often stops before it knows that its predecessor has crashed. A classic
- * instance then unregisters, because an entry that it handed back would keep new instances unready until somebody forgets it. R-51
- */
-const LONG_PERIOD_MS = 5000;
-
-/**
  * Joins with a classic lifecycler and dskit's defaults, and resolves when the instance is ACTIVE.
  * @deprecated Pass `name` and `instance` instead of `identity` and `runtime`, then await `ready()`.
  */
 export function joinRing(options: RingMembershipOptions): Promise<RingMembership>;
 /**
- * Watches a ring and, as a member, registers in it. Resolves when the instance is in the ring; it may still be taking its
- * tokens or warming up, see {@link JoinedRing.ready}. Nothing keeps running if it rejects.
+ * Adds this process to a hash ring, which divides keys among all processes that join it under the same `name`. Each process is
+ * an *instance* of the ring. Ask `owner()` which instance has a key, or let `runPerKey()` run a task for each key of this one.
+ * With `mode: 'observer'`, the process looks up owners without getting keys.
+ *
+ * The instance may have no keys yet when this resolves; {@link JoinedRing.ready} waits for that. The store's `shutdown()` gives
+ * the keys to the other instances. If the call rejects, nothing of the ring keeps running.
  * @throws {RingOptionsError} for invalid settings
- * @throws {ForeignRingError} see `joinForeign`
+ * @throws {ForeignRingError} if the ring belongs to another service, see `joinForeign`
  * @throws {JoinRingError} when the instance could not be registered
+ * @example
+ * ```ts
+ * import { joinKv } from '@ml/kv/node';
+ * import { joinRing } from '@ml/ring';
+ *
+ * const kv = await joinKv({ join: 'dns+workers:7946' });
+ * const ring = await joinRing({ kv, name: 'workers' });
+ * await ring.ready();
+ * console.log(ring.owner('customer-42').id);
+ * await kv.shutdown();
+ * ```
  */
 export function joinRing(options: JoinRingOptions): Promise<JoinedRing>;
 export async function joinRing(
@@ -110,7 +119,6 @@ export async function joinRing(
     });
     const member = {
       onEntry: (entry: OwnEntry) => created.resolve(entry),
-      handsBack: kind === 'basic' || config.heartbeatPeriodMs < LONG_PERIOD_MS,
       ...partOf('lifecycler'),
       identity,
       tokenGenerator: options.tokenGenerator ?? derivedTokenGenerator(identity.id),
@@ -128,7 +136,7 @@ export async function joinRing(
       }),
     };
     let isContested = (): boolean => false;
-    // Before the first write, which then needs no broadcast. K-83
+    // Turn vectors on before the instance registers, or its first write is broadcast. K-83
     if (options.heartbeats !== 'broadcast') {
       kv.useVectors?.(key, {
         periodMs: config.heartbeatPeriodMs,
@@ -153,7 +161,7 @@ export async function joinRing(
   }
 }
 
-/** Only the instances of somebody else's ring have a period that we do not know. A timeout that is given always holds. R-92 */
+/** Derives the heartbeat timeout for another program's ring, whose period is unknown, unless the options set a timeout. R-92 */
 function paceOf(
   { mode, joinForeign, config }: JoinRingOptions,
   key: string,

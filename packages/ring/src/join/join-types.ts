@@ -37,11 +37,11 @@ export type RingMode = 'member' | 'observer';
  * silent for 10 heartbeat timeouts, or for 20 if so many are silent that a partition is likely.
  * `classic`: it goes through PENDING and perhaps JOINING before it is ACTIVE, is ready
  * when the whole ring is healthy, and forgets nobody: after a crash no other process gets ready until the instance is
- * back or somebody forgets it. S-32
+ * back or somebody forgets it.
  */
 export type LifecyclerKind = 'classic' | 'basic';
 
-/** The part of a KV store that a ring uses. `cluster.kv` implements it. */
+/** The part of a KV store that a ring uses. The result of `joinKv()` and `cluster.kv` implement it. */
 export interface RingStore {
   readonly runtime: Runtime;
   /** Name and address of this member. */
@@ -50,11 +50,11 @@ export interface RingStore {
   readonly label?: string;
   /** Records which instances join, leave or change state. Default: none. */
   readonly journal?: Pick<Journal, 'add'>;
-  /** Tells our own instances from those of a Grafana product. Default: none is recognised. R-53 */
+  /** Tells our own instances from those of a Grafana product. Default: none is recognised. */
   readonly memberlist?:
     | (Pick<Memberlist, 'self' | 'members'> & Partial<Pick<Memberlist, 'wakeGossip'>>)
     | undefined;
-  /** Decides whether the ring is ready, and whether the instance takes keys. Default: it has joined. R-91 */
+  /** Decides whether the ring is ready, and whether the instance takes keys. Default: it has joined. */
   readonly joinState?: JoinState;
   /** @deprecated Use `joinState`. Without that, the ring is not ready while this lists a seed. */
   readonly pendingSeeds?: readonly string[];
@@ -75,13 +75,13 @@ export interface RingStore {
 
 /** Options of `joinRing`. */
 export interface JoinRingOptions {
-  /** The store that the members share: `cluster.kv`. */
+  /** The store that the members share: the result of `joinKv()`, or `cluster.kv` with `joinCluster()`. */
   readonly kv: RingStore;
   /** Names the ring in logs, metrics and pages. */
   readonly name: string;
   /** The full key of the ring in the store, the same for all its members. Default: `collectors/<name>-ring`. */
   readonly key?: string | undefined;
-  /** Default: `member`. A process with an `observer` keeps only those rings alive that it writes to. K-65 */
+  /** Default: `member`. A process with an `observer` keeps only those rings alive that it writes to. */
   readonly mode?: RingMode | undefined;
   /**
    * The instance to register. Default: the name of the cluster member, the address that other members dial, and no zone.
@@ -89,7 +89,7 @@ export interface JoinRingOptions {
   readonly instance?: Optional<InstanceIdentity> | undefined;
   /**
    * How this instance's heartbeats travel. `vectors`, the default: as 8 bytes each and within 2 seconds, while all members
-   * understand that. `broadcast`: always as the whole entry and at once, as in dskit. K-81
+   * understand that. `broadcast`: always as the whole entry and at once, as in dskit.
    */
   readonly heartbeats?: 'vectors' | 'broadcast' | undefined;
   /** Default: `basic`. */
@@ -98,7 +98,7 @@ export interface JoinRingOptions {
    * Overrides of the defaults: three replicas, 128 tokens, a heartbeat every 2 seconds, and unhealthy after 10 seconds
    * without one. A period above 5 seconds raises the default timeout to four periods, and a timeout below 4 seconds lowers
    * the default period to 1. All members of a ring should use the same values. An observer, or a member with `joinForeign`,
-   * lengthens the default timeout if the ring's heartbeats are too slow for it. R-52, R-92
+   * lengthens the default timeout if the ring's heartbeats are too slow for it.
    */
   readonly config?: Optional<RingConfig & LifecyclerConfig> | undefined;
   /**
@@ -108,16 +108,16 @@ export interface JoinRingOptions {
   readonly strategy?: ReplicationStrategy | undefined;
   /**
    * Whether to be a member even if the instances of the ring belong to another service, such as Pyroscope's ingesters. They
-   * then send requests that this program must answer. Default false. As -ring.join-foreign of ml-server. R-53
+   * then send requests that this program must answer. Default false. As -ring.join-foreign of ml-server.
    */
   readonly joinForeign?: boolean | undefined;
-  /** Chooses the tokens that neither the ring nor `tokensStore` has. Default: they are derived from the instance id. R-94 */
+  /** Chooses the tokens that neither the ring nor `tokensStore` has. Default: they are derived from the instance id. */
   readonly tokenGenerator?: TokenGenerator | undefined;
   /** Persists the tokens across restarts, even if the ring has forgotten the instance by then. Default: not persisted. */
   readonly tokensStore?: TokensStore | undefined;
   /**
    * Runs in the background before the instance enters the ring, to load its data. Until it returns, the instance is not ready,
-   * and the ring works as it would without it. If it throws, that is logged, and it runs again after a backoff. R-93
+   * and the ring works as it would without it. If it throws, that is logged, and it runs again after a backoff.
    */
   readonly warmUp?: ((context: WarmUpContext) => unknown) | undefined;
   /** After this time the signal of `warmUp` aborts, and the instance takes its keys without waiting for it. Default 0: never. */
@@ -141,18 +141,35 @@ export interface RingReadyOptions extends ReadyOptions {
   readonly minInstances?: number | undefined;
 }
 
+/** Only a value of type `any` can be assigned to this. */
+type UntypedOptions = HandoverTasksOptions & { readonly [Symbol.species]: never };
+// biome-ignore lint/suspicious/noExplicitAny: programs use this result as either kind of KeyTasks
+type UntypedTasks = KeyTasks<any>;
+
 /** A ring that this process watches and, in mode `member`, belongs to. */
 export interface JoinedRing extends AsyncDisposable {
   readonly ring: Ring;
   /** Keeps this instance in the ring; `undefined` for an observer. */
   readonly lifecycler: Lifecycler | undefined;
   /**
-   * The instance that a key belongs to now: the first one after it on the ring that is healthy and not read-only.
-   * All processes that see the same ring name the same one. After a crash a key has a new owner within 15 seconds, with the defaults. In a
-   * partition, both sides have an owner: good for caches and for routing, not for locks.
+   * Returns the instance, that is the process, to which a key belongs now. The lookup is local, and skips instances that are
+   * unhealthy or read-only. All processes that see the same ring get the same answer. By default, a key has a new owner within
+   * 15 seconds of a crash. In a partition each side has an owner, so use this for caches and routing, and not as a lock.
    * @param key any string, `{ id }` for a numeric id, or a uint32 to use as the position on the ring
-   * @throws {EmptyRingError} before the first instance has joined @throws {TooFewHealthyInstancesError} while nobody is
-   * healthy, or fewer replicas than a `strategy` of your own asks for @throws {RingOptionsError} for any other key
+   * @throws {EmptyRingError} before the first instance has joined
+   * @throws {TooFewHealthyInstancesError} while no instance is healthy, or fewer than your `strategy` requires
+   * @throws {RingOptionsError} for a key of any other type
+   * @example
+   * ```ts
+   * import { joinKv } from '@ml/kv/node';
+   * import { joinRing } from '@ml/ring';
+   *
+   * const kv = await joinKv({ join: 'dns+workers:7946' });
+   * const ring = await joinRing({ kv, name: 'workers' });
+   * await ring.ready();
+   * const { id, addr } = ring.owner('customer-42');
+   * console.log(id === kv.identity.id ? 'this process' : `${id} at ${addr}`);
+   * ```
    */
   owner(key: RingKey): InstanceDesc;
   /**
@@ -160,15 +177,71 @@ export interface JoinedRing extends AsyncDisposable {
    * It starts from the owners at this call. A slow reader gets several changes as one. Ends when the ring is closed.
    */
   ownerChanges(options?: { readonly signal?: AbortSignal | undefined }): AsyncIterable<OwnerChange>;
-  /** With an ordered handover, for the keys of `kv.values({ prefix })`. */
+  /**
+   * Divides work among the ring's processes. It runs `task` for each key that this process owns, aborts the task's signal when
+   * the key moves away, and restarts a task that throws. It is not a lock: in a partition, two processes can run one key's task.
+   *
+   * This overload is for options of type `any`, which may or may not have `handover`.
+   * @throws {RingOptionsError} for an observer or a wrong argument
+   * @throws {LifecyclerClosedError} after `leave()`
+   * @example
+   * ```ts
+   * import { joinKv } from '@ml/kv/node';
+   * import { joinRing } from '@ml/ring';
+   *
+   * const kv = await joinKv({ join: 'dns+workers:7946' });
+   * const ring = await joinRing({ kv, name: 'workers' });
+   * const feeds = kv.values<string>({ prefix: 'feeds/' });
+   * ring.runPerKey(feeds, (_name, { value, signal }) => fetch(value, { signal }), JSON.parse('{}'));
+   * ```
+   */
+  runPerKey<T>(
+    keys: Iterable<string> | Values<T>,
+    task: ValueTask<T>,
+    options: UntypedOptions,
+  ): UntypedTasks;
+  /**
+   * Divides work among the ring's processes. It runs `task` for each key that this process owns, aborts the task's signal when
+   * the key moves away, and restarts a task that throws. It is not a lock: in a partition, two processes can run one key's task.
+   *
+   * The keys are those of `kv.values({ prefix })`, without the prefix. A task gets its value, and restarts when the value changes.
+   * A value that the schema refuses counts as deleted. With `handover`, a task starts only after the key's previous task has ended.
+   * @throws {RingOptionsError} for an observer, a wrong argument, a `handover.name` in use, or a store without sync messages
+   * @throws {LifecyclerClosedError} after `leave()`
+   * @example
+   * ```ts
+   * import { joinKv } from '@ml/kv/node';
+   * import { joinRing } from '@ml/ring';
+   *
+   * const kv = await joinKv({ join: 'dns+workers:7946' });
+   * const ring = await joinRing({ kv, name: 'workers' });
+   * const feeds = kv.values<string>({ prefix: 'feeds/' });
+   * ring.runPerKey(feeds, (_name, { value, signal }) => fetch(value, { signal }), { handover: {} });
+   * ```
+   */
   runPerKey<T>(
     values: Values<T>,
     task: ValueTask<T>,
     options: HandoverTasksOptions,
   ): KeyTasks<HandoverTaskStatus>;
   /**
-   * With an ordered handover: a key's task starts only after its last task has ended, on whichever member that ran.
-   * @throws {RingOptionsError} if the store has no sync messages, or an open call on this ring has the same `handover.name`
+   * Divides work among the ring's processes. It runs `task` for each key that this process owns, aborts the task's signal when
+   * the key moves away, and restarts a task that throws. It is not a lock: in a partition, two processes can run one key's task.
+   *
+   * Give all processes the same keys. With `handover`, a task starts only after the key's previous task has ended.
+   * @throws {RingOptionsError} for an observer, a wrong argument, a `handover.name` in use, or a store without sync messages
+   * @throws {LifecyclerClosedError} after `leave()`
+   * @example
+   * ```ts
+   * import { joinKv } from '@ml/kv/node';
+   * import { joinRing } from '@ml/ring';
+   *
+   * const kv = await joinKv({ join: 'dns+workers:7946' });
+   * const ring = await joinRing({ kv, name: 'workers' });
+   * ring.runPerKey(['orders', 'refunds'], async (topic, { signal }) => {
+   *   while (!signal.aborted) await fetch(`http://relay/${topic}/next`, { method: 'POST' });
+   * }, { handover: {} });
+   * ```
    */
   runPerKey(
     keys: Iterable<string>,
@@ -176,15 +249,44 @@ export interface JoinedRing extends AsyncDisposable {
     options: HandoverTasksOptions,
   ): KeyTasks<HandoverTaskStatus>;
   /**
-   * As with a list of keys, for those of `kv.values({ prefix })`. A task gets its key without the prefix, and its value. It
-   * restarts when that changes. A value that the schema refuses counts as deleted. No task starts while the values wait for the join.
+   * Divides work among the ring's processes. It runs `task` for each key that this process owns, aborts the task's signal when
+   * the key moves away, and restarts a task that throws. It is not a lock: in a partition, two processes can run one key's task.
+   *
+   * The keys are those of `kv.values({ prefix })`, without the prefix. A task gets its value, and restarts when the value changes.
+   * A value that the schema refuses counts as deleted. No task starts while the values wait for the join.
+   * @throws {RingOptionsError} for an observer or a wrong argument
+   * @throws {LifecyclerClosedError} after `leave()`
+   * @example
+   * ```ts
+   * import { joinKv } from '@ml/kv/node';
+   * import { joinRing } from '@ml/ring';
+   *
+   * const kv = await joinKv({ join: 'dns+workers:7946' });
+   * const ring = await joinRing({ kv, name: 'workers' });
+   * const feeds = kv.values<string>({ prefix: 'feeds/' });
+   * ring.runPerKey(feeds, (_name, { value, signal }) => fetch(value, { signal }));
+   * ```
    */
   runPerKey<T>(values: Values<T>, task: ValueTask<T>, options?: KeyTasksOptions): KeyTasks;
   /**
-   * Runs `task` for each of the keys that this instance owns, and aborts its signal when the instance loses the key. Give all
-   * instances the same keys. It is not a lock: two processes can run a key's task while it moves, or in a partition. Within
-   * one call, a key's next task starts only after its last one has ended. No task starts before the warm-up is over.
-   * @throws {RingOptionsError} for an observer or a wrong argument @throws {LifecyclerClosedError} after `leave()`
+   * Divides work among the ring's processes. It runs `task` for each key that this process owns, aborts the task's signal when
+   * the key moves away, and restarts a task that throws. It is not a lock: in a partition, two processes can run one key's task.
+   *
+   * Give all processes the same keys. While a key moves, its old and new tasks can overlap, unless you pass `handover`.
+   * @throws {RingOptionsError} for an observer or a wrong argument
+   * @throws {LifecyclerClosedError} after `leave()`
+   * @example
+   * ```ts
+   * import { joinKv } from '@ml/kv/node';
+   * import { joinRing } from '@ml/ring';
+   *
+   * const kv = await joinKv({ join: 'dns+workers:7946' });
+   * const ring = await joinRing({ kv, name: 'workers' });
+   * ring.runPerKey(['orders', 'refunds'], (topic, { signal }) => {
+   *   const timer = setInterval(() => console.log('polling', topic), 1000);
+   *   signal.addEventListener('abort', () => clearInterval(timer));
+   * });
+   * ```
    */
   runPerKey(keys: Iterable<string>, task: KeyTask, options?: KeyTasksOptions): KeyTasks;
   /**

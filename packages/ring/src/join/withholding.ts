@@ -34,7 +34,7 @@ export interface WithholdingOptions {
  */
 export function withholding(options: WithholdingOptions): (isInRing: boolean) => boolean {
   const { id, ring, clock, required, hasObstacle, isRefused, isWarmingUp } = options;
-  /** Since when it could have left the ring. */
+  /** Since when the instance has had an obstacle while others could take its keys. */
   let since: number | undefined;
   return (isInRing) => {
     if (isWarmingUp() || isRefused?.()) return true;

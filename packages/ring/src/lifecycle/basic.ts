@@ -49,7 +49,6 @@ export async function startBasicLifecycler(
       state: true,
       autoForget: true,
       withholds: true,
-      handsBack: true,
       onEntry: true,
     },
     options.runtime.log,
@@ -143,7 +142,7 @@ export class BasicInstance implements Lifecycler {
     await this.#own.serialise(task);
   }
 
-  /** Writes the entry in any case. Tokens come from an earlier entry, else from the store; missing ones are taken. */
+  /** Registers with the tokens of an earlier entry, or else those of `tokensStore`, and generates any that are missing. */
   async #register(): Promise<void> {
     const { identity, config, state = 'ACTIVE', signal } = this.#options;
     const { generator } = this.#own;
@@ -180,7 +179,9 @@ export class BasicInstance implements Lifecycler {
       await untilAborted(period, signal, 'observing the tokens');
       if (left.aborted) return;
     } while (
-      !(await this.#own.serialise(() => this.#own.keepsTokens(expected, config.numTokens, { signal })))
+      !(await this.#own.serialise(() =>
+        this.#own.keepsTokens(expected, config.numTokens, { signal }),
+      ))
     );
   }
 
@@ -188,7 +189,7 @@ export class BasicInstance implements Lifecycler {
     const { autoForget, runtime, name, client, config } = this.#options;
     let forgotten = 0;
     await this.#own.write('heartbeat', (entry, ring, nowUnixMs) => {
-      // The heartbeats of the others may be waiting unread. R-90
+      // A process that lags forgets nobody, because the heartbeats of the others may be waiting unread. R-90
       const isBehind = (client.behindMs?.() ?? 0) > config.heartbeatPeriodMs;
       const kept = isBehind
         ? ring

@@ -65,7 +65,7 @@ export async function startClassicLifecycler(
   checkOptions(
     'createClassicLifecycler',
     options,
-    { ...KEY_OPTIONS, ...INSTANCE_OPTIONS, withholds: true, handsBack: true, onEntry: true },
+    { ...KEY_OPTIONS, ...INSTANCE_OPTIONS, withholds: true, onEntry: true },
     options.runtime.log,
   );
   warnOfSettings(`ring ${JSON.stringify(options.name)}`, options.config, options.runtime.log);

@@ -7,6 +7,12 @@ import type { CommonLifecyclerOptions } from './types.ts';
 const QUIET_PERIODS = 1.5;
 /** This many heartbeats prove that another process runs. Fewer may be late messages from before our own restart. */
 const PROOF_HEARTBEATS = 3;
+/** A process that has not written the entry is unknown to the other one, whose heartbeats then arrive later, in vectors. */
+const VECTOR_MARGIN_MS = 1000;
+/** An older heartbeat gets no margin, or it would expire just before the takeover, and its keys would move twice. */
+const MARGIN_AGE_MS = 5000;
+/** From this heartbeat period on, a standby registers at once. Its keys would otherwise lead to a dead address for too long. */
+const LONG_PERIOD_MS = 5000;
 const MAX_DUPLICATES = 64;
 const NAMING_HINT =
   'set the option name or instance.id, under PM2 with NODE_APP_INSTANCE in it; for ml-server, -ring.instance-id';
@@ -15,20 +21,21 @@ const NAMING_HINT =
 interface Duplicate {
   /** The entry as it last wrote it. */
   readonly entry: InstanceDesc;
-  /** When that was seen, on the monotonic clock. */
-  readonly seenAt: number;
+  /** From when its silence counts, on the monotonic clock. */
+  readonly silentSince: number;
   /** How many of its heartbeats have arrived since we registered. */
   readonly heartbeats: number;
 }
 
 /**
  * Notices when other processes write the entry of our instance because they have the same id. They are known by their
- * addresses. All but the oldest give way: they stop writing, and are not ready until the entry gets no more heartbeats. So an
- * entry that a crash has left behind is soon taken over. R-51
+ * addresses. All but the oldest are standbys: they write nothing, and are not ready until the entry gets no more heartbeats.
+ * So an entry that a crash has left behind is soon taken over. R-51
  */
 export class DuplicateWatch {
   /** How long an entry that was found at the start must stay without heartbeats. */
   readonly #quietMs: number;
+  readonly #registersAtOnce: boolean;
   readonly #name: string;
   /** For so long, a duplicate's heartbeats may have been waiting unread. R-90 */
   readonly #behindMs: () => number;
@@ -50,6 +57,7 @@ export class DuplicateWatch {
     this.#behindMs = () => options.client.behindMs?.() ?? 0;
     this.#runtime = options.runtime;
     this.#quietMs = QUIET_PERIODS * heartbeatPeriodMs;
+    this.#registersAtOnce = heartbeatPeriodMs === 0 || heartbeatPeriodMs >= LONG_PERIOD_MS;
   }
 
   /** Whether the instance's keys are not this process's. */
@@ -67,33 +75,38 @@ export class DuplicateWatch {
     return !this.#isStandby || this.#others.size === 0;
   }
 
-  /** Whether the entry in the ring is now another process's. */
-  get hasEntry(): boolean {
-    return this.#isStandby && [...this.#others.values()].some(({ heartbeats }) => heartbeats > 0);
+  /** Whether the entry belongs to another process, so that this one must neither change nor remove it. */
+  get mustNotWrite(): boolean {
+    if (this.mayHeartbeat) return false;
+    return !this.#registersAtOnce || [...this.#others.values()].some((one) => one.heartbeats > 0);
   }
 
-  /** The last entry of the process that this one gives way to. That process may have crashed. */
-  get holder(): InstanceDesc | undefined {
-    return this.#isStandby ? this.#likeliest?.entry : undefined;
-  }
-
-  get #likeliest(): Duplicate | undefined {
-    return [...this.#others.values()].sort((a, b) => b.heartbeats - a.heartbeats)[0];
-  }
-
-  /** Call it after each write. @param found what the ring held before */
-  wrote(own: InstanceDesc, found: InstanceDesc | undefined): void {
+  /**
+   * Looks at the entry that the ring holds before this process registers at `addr`.
+   * @returns how long to wait before taking that entry over; `undefined` if this process may write at once
+   */
+  start(found: InstanceDesc | undefined, addr: string): number | undefined {
     const { clock } = this.#runtime;
-    const isFirst = this.#own === undefined;
-    this.#own = own;
-    this.see(own);
-    if (!isFirst) return;
     this.#claimedAt = clock.now();
-    if (found !== undefined) this.#newest.set(found.addr, found.heartbeatUnixS);
-    if (found === undefined || found.addr === own.addr || found.state === 'LEAVING') return;
-    if (clock.unixMs() - found.heartbeatUnixS * 1000 > 2 * this.#quietMs) return;
-    this.#others.set(found.addr, { entry: found, seenAt: clock.now(), heartbeats: 0 });
+    if (found === undefined) return undefined;
+    this.#newest.set(found.addr, found.heartbeatUnixS);
+    const ageMs = clock.unixMs() - found.heartbeatUnixS * 1000;
+    if (found.addr === addr || found.state === 'LEAVING' || ageMs > 2 * this.#quietMs)
+      return undefined;
+    const marginMs = this.#registersAtOnce || ageMs > MARGIN_AGE_MS ? 0 : VECTOR_MARGIN_MS;
+    this.#others.set(found.addr, {
+      entry: found,
+      silentSince: clock.now() + marginMs,
+      heartbeats: 0,
+    });
     this.#isStandby = true;
+    return this.#registersAtOnce ? undefined : this.#quietMs + marginMs;
+  }
+
+  /** Call it after each change of this process's entry. */
+  wrote(own: InstanceDesc): void {
+    this.#own = own;
+    if (!this.mustNotWrite) this.see(own);
   }
 
   /** Looks at the entry as the ring holds it now. Looking twice at the same entry changes nothing. */
@@ -102,11 +115,11 @@ export class DuplicateWatch {
     if (own === undefined) return;
     const now = this.#runtime.clock.now();
     if (entry !== undefined && entry.addr !== own.addr) this.#count(entry, own);
-    for (const [addr, { seenAt, heartbeats }] of this.#others) {
+    for (const [addr, { silentSince, heartbeats }] of this.#others) {
       // One that has shown a heartbeat may only be late with the next.
       const limitMs = heartbeats > 0 && entry !== undefined ? 2 * this.#quietMs : this.#quietMs;
       const hasLeft = entry === undefined && heartbeats >= PROOF_HEARTBEATS;
-      if (hasLeft || now - seenAt >= limitMs + this.#behindMs()) this.#others.delete(addr);
+      if (hasLeft || now - silentSince >= limitMs + this.#behindMs()) this.#others.delete(addr);
     }
     if (!this.#isStandby || this.#others.size > 0 || entry?.addr !== own.addr) return;
     this.#isStandby = false;
@@ -116,7 +129,7 @@ export class DuplicateWatch {
   /**
    * Looks at an entry that a peer has sent. Timestamps are whole seconds, and the merge keeps its own entry in a tie, so
    * processes that write in step never find each other in the ring.
-   * @returns whether this process has won a tie, and must write a newer heartbeat for the others to take its entry
+   * @returns whether this process must write a heartbeat now, to keep the entry
    */
   receive(entry: InstanceDesc): boolean {
     const own = this.#own;
@@ -124,17 +137,23 @@ export class DuplicateWatch {
     if (entry.state !== 'LEFT') this.#contestedAt = this.#runtime.clock.now();
     if (entry.heartbeatUnixS < own.heartbeatUnixS) return false;
     const isTie = entry.heartbeatUnixS === own.heartbeatUnixS;
-    if ((isTie && this.#isStandby) || !this.#count(entry, own) || !isTie) return false;
+    if ((isTie && this.#isStandby) || !this.#count(entry, own)) return false;
+    if (!isTie) {
+      // A standby that has registered removes the entry when it stops, unless it has seen by then that this process runs.
+      const heartbeats = this.#others.get(entry.addr)?.heartbeats;
+      const isNews = heartbeats === 1 || entry.state === 'LEFT';
+      return this.#registersAtOnce && isNews && own.state === 'ACTIVE';
+    }
     if (isOlder(own, entry)) return true;
     // Both have just claimed the entry, so neither has work that a false alarm would interrupt.
     if (this.#runtime.clock.now() - this.#claimedAt < this.#quietMs) this.#isStandby = true;
     return false;
   }
 
-  /** @throws {NotReadyError} while this process gives way to another one */
+  /** @throws {NotReadyError} while this process is a standby */
   check(): void {
     if (!this.#isStandby) return;
-    const duplicate = this.#likeliest;
+    const [duplicate] = [...this.#others.values()].sort((a, b) => b.heartbeats - a.heartbeats);
     if (duplicate === undefined)
       throw new NotReadyError('waiting', 'its next heartbeat takes the instance over');
     const who = `instance ${JSON.stringify(duplicate.entry.id)} at ${duplicate.entry.addr}`;
@@ -157,7 +176,7 @@ export class DuplicateWatch {
     if (heartbeatUnixS <= (this.#newest.get(addr) ?? -1)) return false;
     this.#newest.set(addr, heartbeatUnixS);
     const heartbeats = (this.#others.get(addr)?.heartbeats ?? 0) + 1;
-    this.#others.set(addr, { entry, seenAt: clock.now(), heartbeats });
+    this.#others.set(addr, { entry, silentSince: clock.now(), heartbeats });
     if (heartbeats !== PROOF_HEARTBEATS) return true;
     this.#isStandby ||= isOlder(entry, own);
     log.error(

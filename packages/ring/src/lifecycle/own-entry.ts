@@ -4,12 +4,12 @@ import { RingDesc } from '../model/desc.ts';
 import { hasSameContent, InstanceDesc } from '../model/instance.ts';
 import { Tokens } from '../model/tokens.ts';
 import { checkInstance } from './check-instance.ts';
+import { DuplicateWatch } from './duplicates.ts';
 import { NotReadyError } from './errors.ts';
 import { runFlush } from './flush.ts';
 import { countLost, fillTokens, unclaimed } from './own-tokens.ts';
 import { effectivePeriodMs } from './period.ts';
 import { Phases } from './phases.ts';
-import { DuplicateWatch } from './duplicates.ts';
 import { isTooFarAhead, nextStamp } from './stamp.ts';
 import { randomTokenGenerator, type TokenGenerator } from './token-generator.ts';
 import type { BasicLifecyclerConfig, CommonLifecyclerOptions, ShutdownChoices } from './types.ts';
@@ -17,7 +17,7 @@ import type { BasicLifecyclerConfig, CommonLifecyclerOptions, ShutdownChoices } 
 /** A write that must be stamped this far ahead is reported: some clock is, or was, wrong. */
 const REPORTED_AHEAD_S = 60;
 
-/** How often an entry that is withheld looks whether it may return. */
+/** How often an instance that is kept out of the ring checks whether it may enter. */
 const WITHHELD_POLL_MS = 100;
 
 /** A `change` that changes nothing is not written. A `heartbeat` is written for its time stamp. */
@@ -37,8 +37,6 @@ export type MakeChange = (
 export interface Withholding {
   /** While this is true, the entry is kept out of the ring. It returns with the same tokens. R-91 */
   readonly withholds?: (isInRing: boolean) => boolean;
-  /** Whether a process that leaves while it gives way returns the entry to one that may still run. R-51 */
-  readonly handsBack?: boolean;
   /** Gets the entry before its first write. */
   readonly onEntry?: (entry: OwnEntry) => void;
 }
@@ -73,6 +71,8 @@ export class OwnEntry {
   /** Whether the last write has put the entry in the ring, or withheld it. Undefined before the first. */
   #isInRing: boolean | undefined;
   #returnTimer: Timer | undefined;
+  #heartbeats: Timer | undefined;
+  #isBeating: boolean = false;
 
   /** @throws {RingOptionsError} when an instance cannot register like this */
   constructor(options: OwnEntryOptions) {
@@ -105,9 +105,15 @@ export class OwnEntry {
     return this.#isInRing === true;
   }
 
+  /** Whether the next heartbeat should have been written by now. */
+  get isHeartbeatDue(): boolean {
+    const dueAt = this.#heartbeats?.deadline ?? Number.POSITIVE_INFINITY;
+    return this.#isBeating || dueAt <= this.#options.runtime.clock.now();
+  }
+
   /** Takes an entry with our id that a peer has sent, whether or not the merge accepts it. */
   onReceived(entry: InstanceDesc): void {
-    // A seed that restarts registers before it hears that its previous process has left, and that can erase it.
+    // A restarted seed registers before it gets the tombstone of its previous process, which can erase the new entry.
     const isErased = isEarlierTombstone(entry, this.#entry) && !this.isStandby;
     if ((this.#duplicates.receive(entry) || isErased) && this.isInRing)
       this.#heartbeatNow('writing the heartbeat failed');
@@ -135,29 +141,38 @@ export class OwnEntry {
     let found: InstanceDesc | undefined;
     let written: InstanceDesc | undefined;
     if (this.phases.hasReached('left')) return;
-    const isWithheld = this.#isWithheld;
+    const [isWithheld, isFirst] = [this.#isWithheld, this.#isInRing === undefined];
+    const duplicates = this.#duplicates;
+    let takeoverMs: number | undefined;
+    let isLocal = false;
     await client.cas(
       key,
       (ring = RingDesc.empty) => {
         found = ring.get(id);
         written = undefined;
-        this.#duplicates.see(found);
-        if (kind === 'heartbeat' && !this.#duplicates.mayHeartbeat) return undefined;
+        duplicates.see(found);
+        if (isFirst) takeoverMs = duplicates.start(found, addr);
+        else if (kind === 'heartbeat' && !duplicates.mayHeartbeat) return undefined;
         const changed = this.#changed(ring, kind, make);
         written = (changed ?? ring).get(id);
+        // A standby changes only its own copy, which it writes when it takes over.
+        isLocal = duplicates.mustNotWrite;
+        if (isLocal) return undefined;
         if (!isWithheld) return changed;
         // The entry of an earlier process stays, so that the ring is as it would be without this one.
         return this.#isInRing && found?.addr === addr ? ring.delete(id) : undefined;
       },
       options.signal === undefined ? {} : { signal: options.signal },
     );
-    if (written !== undefined) this.#duplicates.wrote(written, found);
+    if (written !== undefined) duplicates.wrote(written);
+    if (takeoverMs !== undefined) this.#takeOverAfter(takeoverMs);
     this.#reportStandby();
     if (written === undefined) return;
     if (found === undefined) this.#reportAhead(written);
     this.#entry = written;
     this.#unwritten = [];
-    this.#setInRing(!isWithheld);
+    if (isLocal && !isWithheld) this.#isInRing = false;
+    else this.#setInRing(!isWithheld);
     await this.#storeTokens();
   }
 
@@ -242,18 +257,18 @@ export class OwnEntry {
     );
   }
 
-  /** Calls `beat`, in turn, once a period, unless the last call is still in progress. 0: never. A failure is logged. */
+  /** Calls `beat` once a period, unless the last call is still in progress. A period of 0 means never. A failure is logged. */
   startHeartbeats(periodMs: number, beat: () => Promise<void>): void {
     const { runtime } = this.#options;
     if (periodMs === 0) return;
-    let isBeating = false;
     const timer = runtime.timers.every(effectivePeriodMs(periodMs), () => {
-      if (isBeating) return;
-      isBeating = true;
+      if (this.#isBeating) return;
+      this.#isBeating = true;
       void this.#attempt('writing the heartbeat failed', () => this.serialise(beat)).then(() => {
-        isBeating = false;
+        this.#isBeating = false;
       });
     });
+    this.#heartbeats = timer;
     onAbort(this.phases.signalOf('left'), () => timer[Symbol.dispose]());
   }
 
@@ -269,7 +284,7 @@ export class OwnEntry {
     const signal = this.phases.signalOf('stopped');
     if (options.announce)
       await this.#attempt('the state LEAVING could not be written', () =>
-        this.serialise(() => this.#announce()),
+        this.serialise(() => this.change((entry) => entry.with({ state: 'LEAVING' }))),
       );
     if (this.shutdown.flush)
       await this.#attempt('flushing failed', () => runFlush(this.#options, signal));
@@ -289,29 +304,20 @@ export class OwnEntry {
   async withdraw(): Promise<void> {
     const { client, key } = this.#options;
     const { id, addr } = this.#entry;
-    const holder = this.#holder;
-    if (!this.phases.send('withdraw') || !(this.shutdown.unregister || holder)) return;
+    const unregisters = this.shutdown.unregister && !this.#duplicates.mustNotWrite;
+    if (!(this.phases.send('withdraw') && unregisters)) return;
     await this.#attempt('the instance could not be taken out of the ring', () =>
-      client.cas(key, (ring = RingDesc.empty) => {
-        const found = ring.get(id);
-        if (found?.addr !== addr) return undefined;
-        if (holder === undefined) return ring.delete(id);
-        return ring.set(holder.with({ heartbeatUnixS: found.heartbeatUnixS + 1 }));
-      }),
+      client.cas(key, (ring) => (ring?.get(id)?.addr === addr ? ring.delete(id) : undefined)),
     );
   }
 
-  /** The entry of the process that gets the instance back when this one leaves. */
-  get #holder(): InstanceDesc | undefined {
-    return this.#options.handsBack ? this.#duplicates.holder : undefined;
-  }
-
-  async #announce(): Promise<void> {
-    const leaving = (entry: InstanceDesc): InstanceDesc => entry.with({ state: 'LEAVING' });
-    this.#unwritten.push(leaving);
-    // Writing it would take the keys from another process. If that one goes, a heartbeat carries the change.
-    if (this.#holder !== undefined) this.#entry = leaving(this.#entry);
-    else if (!this.#duplicates.hasEntry) await this.write('change');
+  #takeOverAfter(waitMs: number): void {
+    const takeOver = (): void => {
+      if (this.isStandby) this.#heartbeatNow('taking the instance over failed');
+    };
+    // A millisecond later, so that rounding cannot leave the wait incomplete.
+    const timer = this.#options.runtime.timers.after(waitMs + 1, takeOver);
+    onAbort(this.phases.signalOf('leaving'), () => timer[Symbol.dispose]());
   }
 
   #heartbeatNow(failure: string): void {
@@ -389,7 +395,7 @@ export class OwnEntry {
       const registeredUnixS = Math.floor(nowUnixMs / 1000);
       entry = own.with({ registeredUnixS, tokens: unclaimed(own.tokens, ring, own.id) });
     } else {
-      // Another address comes from another process with our id. That is undone in any case. R-51
+      // An entry with another address was written by another process with our id, and is always replaced. R-51
       const isUndone =
         this.#options.undoesOthers || found.addr !== own.addr || this.#isInRing === false;
       entry = isUndone ? own.with({ tokens: found.tokens }) : found;
@@ -415,7 +421,7 @@ export class OwnEntry {
   }
 }
 
-/** Whether it ends another registration of the id, and yet wins the merge. */
+/** Whether `received` is the tombstone of another registration of this id, and yet wins the merge against `own`. */
 function isEarlierTombstone(received: InstanceDesc, own: InstanceDesc): boolean {
   const wins = received.state === 'LEFT' && received.heartbeatUnixS >= own.heartbeatUnixS;
   return wins && received.registeredUnixS !== own.registeredUnixS;

@@ -72,7 +72,7 @@ export class Freshness {
       this.isAhead(instance, nowUnixMs) || this.#isBehind(instance, nowUnixMs, before);
     if (hasSameTimeout && this.#skewed.size === 0 && !changed.some(isSkewed)) return this;
     // The first heartbeat that we see of an instance can be of any age. With the whole timeout, a newcomer would keep a crashed
-    // instance for twice as long as its peers. Half of it lasts until a running one sends the next.
+    // instance for twice as long as its peers. Half the timeout is enough for a running instance to send its next heartbeat.
     const ageMs = (id: string): number =>
       arrivals && before.get(id) === undefined
         ? heartbeatTimeoutMs / 2
@@ -86,7 +86,7 @@ export class Freshness {
       if (kept?.heartbeatUnixS === heartbeatUnixS) {
         skewed.set(id, kept);
       } else if (known?.heartbeatUnixS === heartbeatUnixS || isSkewed(instance)) {
-        // However late a heartbeat seems, it counts for as long as the one before.
+        // A new heartbeat never expires before the previous one, however late it seems.
         const firstSeenUnixMs = Math.max(nowUnixMs - ageMs(id), kept?.firstSeenUnixMs ?? 0);
         skewed.set(id, { heartbeatUnixS, firstSeenUnixMs });
       }
@@ -94,7 +94,7 @@ export class Freshness {
     return new Freshness(options, skewed);
   }
 
-  /** Whether all instances but the changed ones are fresh for as long as before. A step of our clock can redate them. */
+  /** Whether each unchanged instance still has the same expiry time. A step of our clock can change that time. */
   keeps(before: Freshness, changed: readonly InstanceDesc[]): boolean {
     if (!Object.is(this.timeoutMs, before.timeoutMs)) return false;
     for (const [id, skewed] of this.#skewed)

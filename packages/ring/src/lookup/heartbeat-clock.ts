@@ -7,20 +7,27 @@ const MAX_HOLD_MS = 60_000;
 
 /**
  * The wall clock by which heartbeats age. It is held back while this process is behind the store, or heartbeats that wait
- * unread would make their instances look unhealthy. R-90
+ * unread would make their instances look unhealthy. It is also held back after a step forward, as when a laptop wakes, until
+ * the instances have had time for a new heartbeat. R-90
  */
 export class HeartbeatClock implements Clock {
   /** The clock that is never held back. */
   readonly real: Clock;
   readonly #behindMs: () => number;
   readonly #toleratedMs: number;
+  /** Below the timeout, so that a hold ends before any heartbeat from after the step can expire. */
+  readonly #stepHoldMs: number;
   #readAtUnixMs = 0;
+  #readAt = Number.NEGATIVE_INFINITY;
   #heldMs = 0;
+  /** The last step of the wall clock, and the monotonic time until which it is ignored. */
+  #step = { ms: 0, until: 0 };
 
   constructor(clock: Clock, behindMs: () => number, heartbeatTimeoutMs: number) {
     this.real = clock;
     this.#behindMs = behindMs;
     this.#toleratedMs = heartbeatTimeoutMs * TOLERATED_SHARE;
+    this.#stepHoldMs = heartbeatTimeoutMs - this.#toleratedMs;
   }
 
   now(): number {
@@ -34,10 +41,16 @@ export class HeartbeatClock implements Clock {
   }
 
   #advance(nowUnixMs: number): void {
-    const holdMs = Math.min(MAX_HOLD_MS, Math.ceil(this.#behindMs() - this.#toleratedMs));
-    // It never goes back by itself, or a crashed instance would become healthy again when a spike begins.
+    const now = this.real.now();
+    const stepMs = Math.floor(nowUnixMs - this.#readAtUnixMs - (now - this.#readAt));
+    if (Math.abs(stepMs) > this.#toleratedMs)
+      this.#step = { ms: stepMs, until: this.#readAt + this.#stepHoldMs };
+    const lagMs = Math.min(MAX_HOLD_MS, Math.ceil(this.#behindMs() - this.#toleratedMs));
+    const holdMs = Math.max(lagMs, now < this.#step.until ? this.#step.ms : 0);
+    // This clock never goes back by itself, or a crashed instance would become healthy again when a spike begins.
     const standstillMs = this.#heldMs + nowUnixMs - this.#readAtUnixMs;
     this.#heldMs = Math.max(0, Math.min(holdMs, standstillMs));
     this.#readAtUnixMs = nowUnixMs;
+    this.#readAt = now;
   }
 }

@@ -9,7 +9,7 @@ const TOLERATED_SHARE = 1 / 4;
 
 interface Delay {
   readonly delayMs: number;
-  /** It is the second delayed heartbeat in a row, and has got half the timeout. */
+  /** Whether this is the second delayed heartbeat in a row, which stays fresh for at least half the timeout. */
   readonly isUnconfirmed: boolean;
 }
 

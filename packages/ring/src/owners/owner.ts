@@ -31,6 +31,7 @@ export class Owners {
   #checked: Checked | undefined;
   #planned: { readonly of: OwnerTable; readonly table: OwnerTable } | undefined;
   #others: { readonly of: OwnerTable; readonly table: OwnerTable } | undefined;
+  #earlier: { readonly view: RingView; readonly table: OwnerTable } | undefined;
 
   /**
    * @param clock by which heartbeats age
@@ -77,6 +78,14 @@ export class Owners {
     const { table } = this;
     if (this.#others?.of !== table) this.#others = { of: table, table: table.withUnhealthy(id) };
     return this.#others.table;
+  }
+
+  /** The owner of a key if heartbeats had not aged since this time. The answer is cached for each version of the ring. */
+  ownerAt(place: number, unixMs: number): InstanceDesc | undefined {
+    const view = this.#view();
+    if (this.#earlier?.view !== view)
+      this.#earlier = { view, table: new OwnerTable(view, view.healthFor(Write, unixMs).flags) };
+    return this.#earlier.table.ownerOf(place);
   }
 
   #current(): Checked {

@@ -258,6 +258,8 @@ export class WatchedRing extends ViewReader implements Ring {
       log.info({ ring: this.name, key: this.key }, 'the ring is empty so far');
     }
     const nowUnixMs = clock.unixMs();
+    // The heartbeat clock dates a step by its last reading, and a program may make no lookup for hours.
+    this.#heartbeatClock.unixMs();
     const { view, difference } = this.#current.view.update(value ?? RingDesc.empty, nowUnixMs);
     if (journal !== undefined && !isFirst && difference !== 'equal') {
       const { name, desc: before } = this;

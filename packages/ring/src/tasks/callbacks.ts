@@ -1,7 +1,10 @@
 import { AwaitTrace, Deferred, type Runtime, type Timer } from '@ml/runtime';
+import { unfakedTimers } from '@ml/runtime/internal';
 
 /** How long a callback's other branches may run while one awaits the stop. It is what a shutdown gives tasks by default. */
 const BRANCHES_MS = 20_000;
+/** The same if the stack shows no branches, as it does not for `Promise.race()`. */
+const GRACE_MS = 1000;
 
 interface Call {
   readonly ended: Deferred<void>;
@@ -9,8 +12,8 @@ interface Call {
 }
 
 /**
- * Running tasks or a `flush`, which a stop waits for. One that awaits that stop itself would deadlock, so it counts as ended
- * from then on.
+ * Running tasks or a `flush`, which a stop waits for. One that awaits that stop itself would deadlock, so the stop waits for
+ * it only for a limited time.
  */
 export class Callbacks {
   readonly #running = new Map<number, Call>();
@@ -46,8 +49,12 @@ export class Callbacks {
     for (const { id, hasBranches } of AwaitTrace.callersIn(stack)) {
       const call = this.#running.get(id);
       const end = (): void => this.#take(id)?.resolve();
-      if (!hasBranches || this.#isAbandoned) end();
-      else if (call !== undefined) call.limit ??= this.#runtime.timers.after(BRANCHES_MS, end);
+      if (this.#isAbandoned) end();
+      else if (call !== undefined)
+        call.limit ??= unfakedTimers(this.#runtime.timers).after(
+          hasBranches ? BRANCHES_MS : GRACE_MS,
+          end,
+        );
     }
   }
 

@@ -40,6 +40,7 @@ export interface HandoverSetup {
   readonly ring: { readonly name: string; readonly key: string };
   /** Whether the ring has an instance at this `host:port`, but no healthy one. */
   readonly hasExpired: (addr: string) => boolean;
+  readonly heartbeatTimeoutMs: number;
   readonly runtime: Runtime;
   readonly metrics: TaskMetrics;
   readonly channel: TaskChannel | undefined;
@@ -73,9 +74,12 @@ export class Handover {
     this.#log = new LimitedLog(setup.runtime, { intervalMs: LOG_INTERVAL_MS });
   }
 
-  /** Holds the key until {@link release}. Resolves when its task may run, or the signal aborts. */
-  async acquire(key: string, signal: AbortSignal): Promise<void> {
-    const { hold } = this.#keys.get(key) ?? this.#hold(key);
+  /**
+   * Holds the key until {@link release}. Resolves when its task may run, or the signal aborts.
+   * @param onStale called if another member has run the key's task during a pause of this process
+   */
+  async acquire(key: string, signal: AbortSignal, onStale: () => void): Promise<void> {
+    const { hold } = this.#keys.get(key) ?? this.#hold(key, onStale);
     const acquired = new Deferred<void>();
     using _abort = onAbort(signal, () => acquired.resolve());
     hold.acquire(() => acquired.resolve());
@@ -92,8 +96,8 @@ export class Handover {
     return { waitingFor: hold?.waitingFor() ?? [], passedOver: [...passedOver] };
   }
 
-  #hold(key: string): HeldKey {
-    const { ring, metrics, hasExpired } = this.#setup;
+  #hold(key: string, onStale: () => void): HeldKey {
+    const { ring, metrics, hasExpired, heartbeatTimeoutMs } = this.#setup;
     const { name = '', timeoutMs, checkpointPrefix } = this.#options;
     const passedOver = new Set<string>();
     const hold = this.#channel.hold({
@@ -102,6 +106,15 @@ export class Handover {
       timeoutMs: timeoutMs ?? DEFAULT_TIMEOUT_MS,
       isDefaultTimeout: timeoutMs === undefined,
       hasExpired,
+      pauses: {
+        takeoverMs: heartbeatTimeoutMs || Number.POSITIVE_INFINITY,
+        onStale: () => {
+          const text =
+            'a task restarts, because another member ran it while this process was paused';
+          this.#log.warn({ ring: ring.name, key }, text);
+          onStale();
+        },
+      },
       onHeldBy: (member) => {
         const text = 'a task waits until another member has released its key';
         this.#log.info({ ring: ring.name, key, member }, text, member);

@@ -1,6 +1,8 @@
+import type { TaskReport } from '@ml/kv/wire';
 import { AbortedError, callHandler, type Runtime, type Timer } from '@ml/runtime';
 import type { Handover } from './handover.ts';
 import type { TaskMetrics } from './metrics.ts';
+import { failingForMs, reportOf } from './report.ts';
 import { retry } from './retry.ts';
 import type { HandoverTaskStatus, KeyTasksOptions, TaskAbortReason } from './types.ts';
 
@@ -20,6 +22,10 @@ interface Task {
   state: HandoverTaskStatus['state'];
   failures: number;
   lastError: unknown;
+  /** When the current or last attempt began. */
+  attemptedAt: number;
+  /** How long that attempt must run before other members are told that the task has recovered. */
+  failingForMs: number;
 }
 
 const WARNING_INTERVAL_MS = 5000;
@@ -33,6 +39,7 @@ export class TaskPool {
   /** Shared by all tasks, since a stack trace costs more than the abort. */
   readonly #reasons = {
     moved: reasonOf('moved', 'the task of a key that this instance no longer has'),
+    stale: reasonOf('moved', 'the task of a key that another instance ran during a pause', true),
     removed: reasonOf('removed', 'the task of a removed key'),
     changed: reasonOf('changed', 'the task of a key with a new value'),
     shutdown: reasonOf('shutdown', 'a task that is shutting down'),
@@ -82,6 +89,18 @@ export class TaskPool {
     });
   }
 
+  /** As {@link list}, for other members. A task that keeps failing counts as failing during its next attempt too. */
+  report(): TaskReport['tasks'] {
+    const { runtime, options } = this.#setup;
+    return this.list().map((status) => {
+      const task = this.#tasks.get(status.key);
+      const keepsFailing =
+        task?.state === 'running' && runtime.clock.now() - task.attemptedAt < task.failingForMs;
+      const state = keepsFailing ? 'failing' : status.state;
+      return reportOf({ ...status, state }, options?.shareErrorMessages === true);
+    });
+  }
+
   /** Takes the next step towards a task that does this work. Returns whether a task was started or aborted. */
   run(key: string, work: Work): boolean {
     const task = this.#tasks.get(key);
@@ -100,11 +119,12 @@ export class TaskPool {
     const task = this.#tasks.get(key);
     if (task === undefined) return false;
     const isFirst = task.state !== 'stopping';
-    if (isFirst) this.#abort(key, task, type);
+    if (isFirst) this.#abort(key, task, this.#reasons[type]);
     if (this.#stopping.has(key) || !this.#tasks.delete(key)) return isFirst;
     this.#setup.metrics.states.stopping.inc(-1);
-    // A key that only has a new value has never left this instance.
-    const stays = type === 'changed' && task.stop.signal.reason === this.#reasons.changed;
+    // A task that restarts with a new value, or after a pause, keeps its hold on the key.
+    const { changed, stale } = this.#reasons;
+    const stays = type === 'changed' && [changed, stale].includes(task.stop.signal.reason);
     if (!stays) this.#handover?.release(key);
     return isFirst;
   }
@@ -135,20 +155,33 @@ export class TaskPool {
   async #start(key: string, work: Work): Promise<void> {
     const { runtime, metrics } = this.#setup;
     const stop = new AbortController();
-    const task: Task = { work, stop, state: 'running', failures: 0, lastError: undefined };
+    const task: Task = {
+      work,
+      stop,
+      state: 'running',
+      failures: 0,
+      lastError: undefined,
+      attemptedAt: 0,
+      failingForMs: 0,
+    };
     this.#tasks.set(key, task);
     metrics.states.running.inc();
     const attempt = (signal: AbortSignal): unknown => {
       this.#setState(task, 'running');
+      task.attemptedAt = runtime.clock.now();
       return work(key, signal);
     };
-    const attemptInTurn = async (signal: AbortSignal): Promise<void> => {
+    const attemptWithConsent = async (signal: AbortSignal): Promise<void> => {
       this.#setState(task, 'waiting');
-      await this.#handover?.acquire(key, signal);
+      await this.#handover?.acquire(key, signal, () => this.#restartStale(key));
       if (!signal.aborted) await attempt(signal);
     };
     const report = (error: unknown): void => this.#fail(key, task, error);
-    await retry(this.#handover ? attemptInTurn : attempt, { runtime, signal: stop.signal, report });
+    await retry(this.#handover ? attemptWithConsent : attempt, {
+      runtime,
+      signal: stop.signal,
+      report,
+    });
     this.#setState(task, 'returned');
     if (!this.#stopping.delete(key)) return;
     if (this.#stopping.size === 0) {
@@ -158,21 +191,29 @@ export class TaskPool {
     this.#onStopped(key);
   }
 
-  #abort(key: string, task: Task, type: TaskAbortReason['type']): void {
+  #restartStale(key: string): void {
+    const task = this.#tasks.get(key);
+    if (task === undefined || task.state === 'stopping') return;
+    this.#abort(key, task, this.#reasons.stale);
+    if (!this.#stopping.has(key)) this.#onStopped(key);
+  }
+
+  #abort(key: string, task: Task, reason: TaskAbortReason): void {
     const { runtime, metrics } = this.#setup;
     if (task.state !== 'returned') {
       this.#stopping.set(key, runtime.clock.now());
       this.#warnings ??= runtime.timers.every(WARNING_INTERVAL_MS, () => this.#warnOfStuck());
     }
-    if (type === 'moved') metrics.moves.inc();
+    if (reason.type === 'moved') metrics.moves.inc();
     this.#setState(task, 'stopping');
-    task.stop.abort(this.#reasons[type]);
+    task.stop.abort(reason);
   }
 
   #fail(key: string, task: Task, error: unknown): void {
     const { options, runtime, name, metrics } = this.#setup;
     task.failures += 1;
     task.lastError = error;
+    task.failingForMs = failingForMs(task.failures, runtime.clock.now() - task.attemptedAt);
     metrics.failures.inc();
     this.#setState(task, 'failing');
     const log = (err: unknown, text: string) => runtime.log.error({ ring: name, key, err }, text);
@@ -205,11 +246,11 @@ export class TaskPool {
     if (oldest === undefined || runtime.clock.now() - oldest[1] < WARNING_INTERVAL_MS) return;
     runtime.log.warn(
       { ring: name, key: oldest[0], tasks: this.#stopping.size },
-      'tasks of runPerKey() still run after their abort: make them honour their signal',
+      'tasks of runPerKey() still run after their abort: make them honour their signal, and in a task write void kv.shutdown() instead of awaiting it',
     );
   }
 }
 
-function reasonOf(type: TaskAbortReason['type'], what: string): TaskAbortReason {
-  return Object.assign(new AbortedError(what), { type });
+function reasonOf(type: TaskAbortReason['type'], what: string, isStale = false): TaskAbortReason {
+  return Object.assign(new AbortedError(what), { type, isStale });
 }

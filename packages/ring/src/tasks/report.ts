@@ -7,6 +7,10 @@ import type { HandoverTaskStatus } from './types.ts';
 const MAX_KEY_LENGTH = 256;
 const MAX_ERROR_LENGTH = 300;
 const MAX_MEMBERS = 3;
+/** An attempt that has lasted longer did not just wait for a timeout. That of `fetch()` is 5 minutes. */
+const MAX_TIMEOUT_MS = 360_000;
+const RECOVERY_MARGIN_MS = 10_000;
+const MAX_CAUSES = 4;
 /** A name or code of any other form may be a message. */
 const IDENTIFIER = /^[\w.-]{1,64}$/;
 
@@ -15,6 +19,11 @@ export function shortKey(key: string): string {
   if (key.length <= MAX_KEY_LENGTH && key.isWellFormed()) return key;
   const hash = hashKey(JSON.stringify(key)).toString(16);
   return `${key.slice(0, MAX_KEY_LENGTH).toWellFormed()}…${hash}`;
+}
+
+/** How long a task's next attempt counts as failing. It has recovered once it has outlasted the attempt that failed. */
+export function failingForMs(failures: number, attemptMs: number): number {
+  return failures > 1 && attemptMs < MAX_TIMEOUT_MS ? attemptMs + RECOVERY_MARGIN_MS : 0;
 }
 
 export function reportOf(
@@ -33,8 +42,7 @@ export function reportOf(
 /** `Error ECONNREFUSED`. The message is optional because it can hold a password. */
 function describeError(error: unknown, withMessage: boolean): string {
   try {
-    const { name, code } = Object(error);
-    const words = [name, code].filter(
+    const words = [Object(error).name, codeOf(error)].filter(
       (word) => (typeof word === 'string' || Number.isInteger(word)) && IDENTIFIER.test(word),
     );
     const kind = words.join(' ') || kindOf(error);
@@ -42,4 +50,10 @@ function describeError(error: unknown, withMessage: boolean): string {
   } catch (_fromAGetter) {
     return kindOf(error);
   }
+}
+
+/** `fetch()` and many clients wrap the error that has the code. */
+function codeOf(error: unknown, depth = 0): unknown {
+  const { code, cause } = Object(error);
+  return code ?? (depth < MAX_CAUSES ? codeOf(cause, depth + 1) : undefined);
 }

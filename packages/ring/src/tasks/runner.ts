@@ -2,6 +2,7 @@ import type { Values } from '@ml/kv';
 import {
   AwaitTrace,
   checkOptions,
+  Deferred,
   isRecord,
   kindOf,
   type OptionNames,
@@ -17,7 +18,6 @@ import { balance, loadBound } from './balance.ts';
 import { Callbacks } from './callbacks.ts';
 import { Handover, type HandoverSetup } from './handover.ts';
 import { TaskPool, type TaskPoolSetup, type Work } from './pool.ts';
-import { reportOf } from './report.ts';
 import type {
   HandoverTaskStatus,
   HandoverTasksOptions,
@@ -37,6 +37,8 @@ export interface KeyTasksSetup<T> extends TaskPoolSetup, HandoverSetup {
   readonly tables: (signal: AbortSignal) => AsyncIterable<OwnerTable>;
   /** Whether this process runs the keys of an instance. Call `reconcile()` if that changes without a new table. */
   readonly isSelf: (instance: InstanceDesc) => boolean;
+  /** Whether the process has just woken from a pause, and has yet to renew its expired heartbeat. */
+  readonly isWaking: () => boolean;
   readonly onClosed: () => void;
 }
 
@@ -80,6 +82,8 @@ export class KeyTaskRunner<T> implements KeyTasks<HandoverTaskStatus> {
   #pass: Generator<number> | undefined;
   /** It carries over between passes, since a burst of values can cause thousands of them in one turn. */
   #budget: number = TURN_BUDGET;
+  /** Resolves when a pass is scheduled. */
+  #scheduled = new Deferred<void>();
   #closing: Promise<void> | undefined;
   #onIdle: (() => void) | undefined;
 
@@ -105,8 +109,9 @@ export class KeyTaskRunner<T> implements KeyTasks<HandoverTaskStatus> {
       instance: setup.instanceId,
       call: this.label,
       keyCount: this.#keys.size,
-      tasks: this.list().map((status) => reportOf(status, options?.shareErrorMessages === true)),
+      tasks: this.#pool.report(),
     }));
+    void this.#startPasses();
     void this.#closeAfter(this.#followOwners());
   }
 
@@ -194,6 +199,8 @@ export class KeyTaskRunner<T> implements KeyTasks<HandoverTaskStatus> {
 
   async #followOwners(): Promise<void> {
     for await (const table of this.#setup.tables(this.#closed.signal)) {
+      // The handover finds out which keys others have taken, and tells their tasks that they are stale.
+      if (this.handoverName !== undefined && this.#setup.isWaking()) continue;
       this.#table = table;
       this.reconcile();
     }
@@ -231,8 +238,19 @@ export class KeyTaskRunner<T> implements KeyTasks<HandoverTaskStatus> {
   #schedule(): void {
     if (this.#pass !== undefined) return;
     this.#pass = this.#passes();
-    // Not in a timer: a test's fake timers would keep close() waiting. Not synchronous: a task may use the result of runPerKey().
-    void Promise.resolve().then(() => this.#advance());
+    this.#scheduled.resolve();
+  }
+
+  /**
+   * Starts each pass in a microtask, and in the async context of `runPerKey()`. A task must not inherit the `AsyncLocalStorage`
+   * of a request that has called `setKeys()`, and a timer would keep `close()` waiting under fake timers.
+   */
+  async #startPasses(): Promise<void> {
+    do {
+      await this.#scheduled.promise;
+      this.#scheduled = new Deferred();
+      this.#advance();
+    } while (!(this.isClosed && this.#pool.isEmpty && this.#pass === undefined));
   }
 
   #advance(): void {

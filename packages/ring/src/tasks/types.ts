@@ -21,6 +21,11 @@ export interface TaskAbortReason extends AbortedError {
    * `shutdown`: the tasks, their ring or its store are stopping.
    */
   readonly type: 'moved' | 'removed' | 'changed' | 'shutdown';
+  /**
+   * With `handover`: true if another process ran the key's task while this one was paused. The type is then `moved`. Do not
+   * save a checkpoint, because the task restarts from that of the other process.
+   */
+  readonly isStale?: boolean;
 }
 
 /** Options of `runPerKey()`. */

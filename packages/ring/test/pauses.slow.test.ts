@@ -1,0 +1,125 @@
+import { sleep } from '@ml/runtime';
+import { describe, expect, test } from 'vitest';
+import { HANDOVER, SHARDS } from './support/consumers.ts';
+import { cluster, ownerIds, owners } from './support/stores.ts';
+
+const ROW_MS = 200;
+
+/** Workers whose tasks process five rows a second. `seen` counts the rows that are new and repeated, and the aborts. */
+async function relay(count, options = {}) {
+  const { seed = 1, saveMs = 1000, savesAnyway, database, onRow, keys = SHARDS } = options;
+  const { runtime, grow } = cluster(seed, { latencyMs: [1, 20] });
+  const workers = await grow(count, { config: { numTokens: 8 } });
+  const furthest = new Map();
+  const seen = { rows: 0, repeated: 0, aborts: [] };
+  const pause = (worker, ms) => runtime.timers.after(ms, worker.pause());
+  for (const worker of workers) {
+    const offsets = database ?? worker.kv.values({ prefix: 'offsets/' });
+    const task = async (key, { signal }) => {
+      let [offset, savedAt] = [(await offsets.get(key)) ?? 0, runtime.now];
+      while (!signal.aborted) {
+        offset += 1;
+        const isNew = offset > (furthest.get(key) ?? 0);
+        seen[isNew ? 'rows' : 'repeated'] += 1;
+        if (isNew) furthest.set(key, offset);
+        onRow?.(offset, (ms) => pause(worker, ms));
+        await sleep(worker.kv.runtime, ROW_MS);
+        if (signal.aborted || runtime.now - savedAt < saveMs) continue;
+        await offsets.set(key, offset);
+        savedAt = runtime.now;
+      }
+      if (worker === workers[0]) seen.aborts.push([signal.reason.type, signal.reason.isStale]);
+      if (savesAnyway || !signal.reason.isStale) await offsets.set(key, offset);
+    };
+    const handover = database ? {} : HANDOVER;
+    worker.ring.runPerKey(keys, task, { balance: true, handover });
+  }
+  await runtime.runFor(5000 + 730 * seed);
+  /** Pauses the first workers, and checks that all tasks advance afterwards. */
+  const hang = async (ms, paused = 1) => {
+    for (const worker of workers.slice(0, paused)) pause(worker, ms);
+    await runtime.runFor(ms + 25_100);
+    const { rows } = seen;
+    await runtime.runFor(1000);
+    expect(seen.rows - rows).toBe(5 * keys.length);
+  };
+  return { runtime, seen, hang };
+}
+
+describe.each([1, 2, 3])('with the seed %i', (seed) => {
+  test.each([
+    ['skip their save', {}],
+    ['save anyway', { savesAnyway: true }],
+    ['use a database', { database: new Map() }],
+  ])('tasks that %s continue where their stand-ins stopped', async (_, options) => {
+    const { seen, hang } = await relay(3, { seed, ...options });
+    await hang(25_000);
+    expect(seen.aborts).toEqual(Array.from({ length: 4 }, () => ['moved', true]));
+    // For each of four keys: a second that was not saved, and two rows after the pause.
+    expect(seen.repeated).toBeLessThanOrEqual(4 * 7);
+  });
+
+  test.each([
+    ['a lone worker', 1, 25_000],
+    ['a worker whose heartbeat stays fresh', 3, 5500],
+  ])('a pause of %s restarts no task', async (_, count, ms) => {
+    const { seen, hang } = await relay(count, { seed });
+    await hang(ms);
+    expect(seen).toMatchObject({ aborts: [], repeated: 0 });
+  });
+
+  test('a pause of all workers makes no task stale', async () => {
+    const { seen, hang } = await relay(3, { seed });
+    await hang(25_000, 3);
+    expect(seen.aborts).not.toContainEqual(['moved', true]);
+    expect(seen.repeated).toBe(0);
+  });
+});
+
+test('a task that saves only at its end keeps the work of its long run', async () => {
+  const { runtime, seen, hang } = await relay(2, { saveMs: Infinity, savesAnyway: true });
+  await runtime.runFor(60_000);
+  await hang(25_000);
+  // Only the stand-ins repeat rows, for at most 20 s.
+  expect(seen.repeated).toBeLessThanOrEqual(6 * 5 * 20);
+});
+
+// Without any loss, 270 s are enough for 600 rows. A task that saves only at its end loses the runs that are restarted.
+test.each([
+  ['after each row', 0, 500],
+  ['each second', 1000, 500],
+  ['only at its end', Infinity, 360],
+])('a task that pauses its own process advances, if it saves %s', async (_, saveMs, rows) => {
+  const onRow = (offset, pause) => offset % 60 === 0 && pause(15_000);
+  const { runtime, seen } = await relay(2, { keys: ['orders'], saveMs, onRow });
+  await runtime.runFor(270_000);
+  expect(seen.rows).toBeGreaterThanOrEqual(rows);
+});
+
+describe('after a laptop has slept', () => {
+  test.each([1, 3])('the owners among %i stay if only the wall clock has moved', async (count) => {
+    const { grow, during } = cluster();
+    const all = await grow(count);
+    const before = owners(all[0]);
+    for (const { kv } of all) kv.runtime.setSkewMs(600_000);
+    await during(12_000, () => expect(all.map(owners)).toEqual(all.map(() => before)));
+  });
+
+  test('a crash is noticed within the heartbeat timeout', async () => {
+    const { grow, runtime } = cluster();
+    const [stays, crashes] = await grow(2);
+    crashes.pause();
+    stays.kv.runtime.setSkewMs(600_000);
+    await runtime.runFor(10_000);
+    expect(ownerIds(stays)).toEqual(['i1']);
+  });
+
+  test('owner() answers before the first heartbeat if both clocks have moved', async () => {
+    const { grow, runtime } = cluster();
+    const all = await grow(2);
+    const before = owners(all[0]);
+    for (const one of all) one.pause();
+    await runtime.runFor(600_000);
+    expect(owners(all[0])).toEqual(before);
+  });
+});

@@ -1,0 +1,12 @@
+import type { Timers } from './runtime.ts';
+
+const counterparts = new WeakMap<Timers, Timers>();
+
+/** Timers whose `after()` fires in real time too, if a test's fake timers are not advanced. Virtual timers are returned as they are. */
+export function unfakedTimers(timers: Timers): Timers {
+  return counterparts.get(timers) ?? timers;
+}
+
+export function setUnfakedTimers(timers: Timers, unfaked: Timers): void {
+  counterparts.set(timers, unfaked);
+}
