@@ -44,6 +44,18 @@ test('PostgreSQL lets one of two replicas upload', async () => {
   expect(output).toEqual([expect.stringMatching(/^upload false \d+$/)]);
 });
 
+test('two tasks of one tenant deliver each row of its outbox once', async () => {
+  await using postgres = await Postgres.create();
+  const pool = postgres.pool();
+  await pool.query(`
+    CREATE TABLE outbox AS SELECT 'acme' AS tenant, generate_series(1, 50) AS seq, 'tea' AS body;
+    CREATE TABLE checkpoints AS SELECT 'acme' AS tenant, 0 AS seq;
+    CREATE TABLE deliveries (LIKE outbox)`);
+  await outputOf('outbox.mjs', { PGHOST: pool.options.host, PGUSER: pool.options.user });
+  const rowsOf = async (table) => (await pool.query(`TABLE ${table} ORDER BY seq`)).rows;
+  expect(await rowsOf('deliveries')).toEqual(await rowsOf('outbox'));
+});
+
 test('a role with only the documented grants uses all three stores', async () => {
   await using postgres = await Postgres.create();
   const admin = postgres.pool();
