@@ -196,6 +196,15 @@ groups:
           summary: "{{ $labels.instance }} hears two members with one name"
           runbook_url: docs/guides/runbooks.md#mlnameconflict
 
+      - alert: MlStoreHalfFull
+        expr: ml_kv_store_fill_ratio >= 0.5
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The store of {{ $labels.instance }} is at least half full"
+          runbook_url: docs/guides/runbooks.md#mlstorehalffull
+
       - alert: MlStoreFull
         # The series of rejections appears only with the first one, which increase() does not see.
         expr: >-

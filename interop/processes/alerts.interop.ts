@@ -135,7 +135,7 @@ const troubles: readonly Trouble[] = [
   {
     when: 'a new node writes more and more keys',
     // Each key is a ring, whose instance sends no heartbeats.
-    alerts: ['MlStoreFull', 'MlRingInstanceUnhealthy'],
+    alerts: ['MlStoreFull', 'MlStoreHalfFull', 'MlRingInstanceUnhealthy'],
     breakIt: async ({ cluster, targets }) => {
       const writer = cluster.add('writer', { config: { ...CONFIG, limits: {} } });
       targets.set('writer', writer);
