@@ -67,7 +67,7 @@ test("three workers split the sites, follow their changes, and take over a kille
   const [victim, ...survivors] = workers;
   victim.signal('SIGKILL');
   await crawlAll(survivors, 5);
-  await shows('7 tasks on 2 workers, 1 worker unknown');
+  await shows('7 tasks on 2 workers, 1 worker dead');
   await shows('100.0% have 2 of 3 replicas healthy', 'npx ml-server ring show');
 }, 300_000);
 

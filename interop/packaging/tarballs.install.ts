@@ -88,7 +88,7 @@ test('Fastify and Hono need neither casts nor the packages of Express, which are
     '--types',
     'node',
   ];
-  const compile = () => run('node', tsc, ...flags, 'fastify-session.mts');
+  const compile = () => run('node', tsc, ...flags, 'fastify-session.mts', 'task-options.mts');
   const bundled = async (file: string, extension: string) => {
     const outfile = join(scratchFolder(), `bundle.${extension}`);
     const format = extension === 'cjs' ? 'cjs' : 'esm';

@@ -1,4 +1,3 @@
-import { clearTimeout, setTimeout } from 'node:timers';
 import type { Resolver } from '@ml/dns-discovery';
 import type { GossipConfig } from '@ml/gossip';
 import { REJOIN_INTERVAL_MS, seedLookups } from '@ml/gossip/join';
@@ -12,6 +11,7 @@ import {
   splitOptions,
   withoutUndefined,
 } from '@ml/runtime';
+import { unfakedTimers } from '@ml/runtime/internal';
 import { nodeRuntime } from '@ml/runtime/node';
 import { type ListenOptions, listenOptions } from '@ml/transport/node';
 import type { Codec } from './codecs/codec.ts';
@@ -75,9 +75,6 @@ const OPTIONS: OptionNames<JoinKvOptions> = {
   ...SETTINGS,
 };
 
-/** Read at load, before a test can replace them with fake timers. */
-const real = { setTimeout, clearTimeout };
-
 /**
  * Opens a store that this process shares with others. Resolves when it has copied the values of some members. If nobody
  * answers it starts alone, and keeps retrying. The process stays alive until the store is closed.
@@ -111,16 +108,7 @@ export async function joinKv(options: JoinKvOptions = {}): Promise<MemberlistKv>
       ...seedLookups({ resolver, runtime }),
     });
     await kv.start({ signal: given.signal });
-    leaveOnDisposal(kv, {
-      ...runtime.timers,
-      after: (ms, run) => {
-        const handle = real.setTimeout(run, ms);
-        return {
-          deadline: runtime.clock.now() + ms,
-          [Symbol.dispose]: () => real.clearTimeout(handle),
-        };
-      },
-    });
+    leaveOnDisposal(kv, unfakedTimers(runtime.timers));
     return kv;
   } catch (error) {
     await transport[Symbol.asyncDispose]();

@@ -165,3 +165,17 @@ test('a dead worker whose keys all run elsewhere is not unknown', async () => {
     text: expect.stringMatching(/^24 tasks on 2 workers, 1 worker dead\n/),
   });
 });
+
+test('says so if the console has not joined', async () => {
+  const cluster = new SimCluster();
+  const observer = cluster.add('console', {
+    config: { ring: { mode: 'observer' } },
+  });
+  void observer.start();
+  await cluster.runtime.runFor(5000);
+  const app = await pagesOf(observer, cluster).ready();
+  const get = async () => (await app.inject({ url: '/api/v1/tasks', headers: { host } })).json();
+  const write = vi.fn();
+  expect(await ringTasks.run({ api: { get }, terminal: { write }, args: [], options: {} })).toBe(4);
+  expect(write.mock.calls[0][0]).toMatch(/has not joined.*lead to this node only/);
+});

@@ -115,10 +115,23 @@ describe.each(KINDS)('$name', ({ name, encode, decode, message, fields = message
   test('protobufjs reads every field of sync.proto from our bytes', () => {
     const read = type.toObject(type.decode(encode(message).subarray(1)), { longs: Number });
     expect(read).toEqual(fields);
-    expect(Object.keys(read).sort()).toEqual(Object.keys(type.fields).sort());
+    expect(new Set(Object.keys(read))).toEqual(new Set(Object.keys(type.fields)));
   });
 
   test('we read the bytes of protobufjs', () => {
     expect(decode(Uint8Array.of(0xff, ...type.encode(fields).finish()))).toEqual(message);
   });
+});
+
+test('the question after a pause, and its answer, have the fields of sync.proto', () => {
+  const { encode, decode, message } = KINDS.find(({ name }) => name === 'HandoverMessage');
+  const questions = [{ ...message.questions[0], pausedMs: 25_000 }];
+  const answers = [{ ...message.answers[0], hasStoodIn: true }];
+  const bytes = encode({ ...message, questions, answers });
+  const type = root.lookupType('ml.sync.HandoverMessage');
+  for (const read of [
+    decode(bytes),
+    type.toObject(type.decode(bytes.subarray(1)), { longs: Number }),
+  ])
+    expect(read).toEqual({ ...message, questions, answers });
 });

@@ -309,7 +309,7 @@ export class FollowedRing implements JoinedRing {
    */
   get #pausedSinceUnixMs(): number | undefined {
     const own = this.#member?.own;
-    const entry = own?.isHeartbeatDue && own.isInRing && this.ring.instance(own.entry.id);
+    const entry = own?.isHeartbeatDue() && own.isInRing && this.ring.instance(own.entry.id);
     if (!(entry && this.#isSelf(entry) && hasExpired(this.ring, entry.addr))) return undefined;
     return entry.heartbeatUnixS * 1000;
   }

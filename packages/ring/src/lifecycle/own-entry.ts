@@ -7,15 +7,13 @@ import { checkInstance } from './check-instance.ts';
 import { DuplicateWatch } from './duplicates.ts';
 import { NotReadyError } from './errors.ts';
 import { runFlush } from './flush.ts';
+import { startHeartbeatTimer } from './heartbeat-timer.ts';
 import { countLost, fillTokens, unclaimed } from './own-tokens.ts';
 import { effectivePeriodMs } from './period.ts';
 import { Phases } from './phases.ts';
-import { isTooFarAhead, nextStamp } from './stamp.ts';
+import { isTooFarAhead, nextStamp, warnIfAhead } from './stamp.ts';
 import { randomTokenGenerator, type TokenGenerator } from './token-generator.ts';
 import type { BasicLifecyclerConfig, CommonLifecyclerOptions, ShutdownChoices } from './types.ts';
-
-/** A write that must be stamped this far ahead is reported: some clock is, or was, wrong. */
-const REPORTED_AHEAD_S = 60;
 
 /** How often an instance that is kept out of the ring checks whether it may enter. */
 const WITHHELD_POLL_MS = 100;
@@ -50,15 +48,15 @@ export interface OwnEntryOptions extends CommonLifecyclerOptions, Withholding {
   readonly undoesOthers: boolean;
 }
 
-/**
- * The entry of one instance in its ring: every write of it, its heartbeats, and its end. Both lifecyclers use it.
- */
+/** Makes every write of one instance's entry, from its registration to its removal, for both lifecyclers. */
 export class OwnEntry {
   readonly phases: Phases = new Phases();
   readonly generator: TokenGenerator;
   readonly shutdown: ShutdownChoices;
   /** Called when {@link isStandby} has changed. */
   onStandbyChange: (() => void) | undefined;
+  /** Whether the next heartbeat should have been written by now. */
+  isHeartbeatDue: () => boolean = () => false;
   readonly #options: OwnEntryOptions;
   #wasStandby: boolean = false;
   readonly #duplicates: DuplicateWatch;
@@ -71,8 +69,6 @@ export class OwnEntry {
   /** Whether the last write has put the entry in the ring, or withheld it. Undefined before the first. */
   #isInRing: boolean | undefined;
   #returnTimer: Timer | undefined;
-  #heartbeats: Timer | undefined;
-  #isBeating: boolean = false;
 
   /** @throws {RingOptionsError} when an instance cannot register like this */
   constructor(options: OwnEntryOptions) {
@@ -103,12 +99,6 @@ export class OwnEntry {
 
   get isInRing(): boolean {
     return this.#isInRing === true;
-  }
-
-  /** Whether the next heartbeat should have been written by now. */
-  get isHeartbeatDue(): boolean {
-    const dueAt = this.#heartbeats?.deadline ?? Number.POSITIVE_INFINITY;
-    return this.#isBeating || dueAt <= this.#options.runtime.clock.now();
   }
 
   /** Takes an entry with our id that a peer has sent, whether or not the merge accepts it. */
@@ -168,7 +158,7 @@ export class OwnEntry {
     if (takeoverMs !== undefined) this.#takeOverAfter(takeoverMs);
     this.#reportStandby();
     if (written === undefined) return;
-    if (found === undefined) this.#reportAhead(written);
+    if (found === undefined) warnIfAhead(this.#options, written);
     this.#entry = written;
     this.#unwritten = [];
     if (isLocal && !isWithheld) this.#isInRing = false;
@@ -261,15 +251,9 @@ export class OwnEntry {
   startHeartbeats(periodMs: number, beat: () => Promise<void>): void {
     const { runtime } = this.#options;
     if (periodMs === 0) return;
-    const timer = runtime.timers.every(effectivePeriodMs(periodMs), () => {
-      if (this.#isBeating) return;
-      this.#isBeating = true;
-      void this.#attempt('writing the heartbeat failed', () => this.serialise(beat)).then(() => {
-        this.#isBeating = false;
-      });
-    });
-    this.#heartbeats = timer;
-    onAbort(this.phases.signalOf('left'), () => timer[Symbol.dispose]());
+    this.isHeartbeatDue = startHeartbeatTimer(runtime, periodMs, this.phases.signalOf('left'), () =>
+      this.#attempt('writing the heartbeat failed', () => this.serialise(beat)),
+    );
   }
 
   /**
@@ -348,17 +332,6 @@ export class OwnEntry {
       this.#heartbeatNow('returning to the ring failed');
     });
     this.#returnTimer = timer;
-  }
-
-  /** Warns if the entry had to get a time stamp far ahead of our clock. R-45 */
-  #reportAhead({ id, heartbeatUnixS }: InstanceDesc): void {
-    const { runtime, name } = this.#options;
-    const aheadS = heartbeatUnixS - Math.floor(runtime.clock.unixMs() / 1000);
-    if (aheadS < REPORTED_AHEAD_S) return;
-    runtime.log.warn(
-      { ring: name, instance: id, ahead_s: aheadS },
-      'the instance was taken out of the ring by a clock ahead of ours: check the clocks of this host and of the others',
-    );
   }
 
   async #attempt(failure: string, step: () => Promise<void>): Promise<void> {

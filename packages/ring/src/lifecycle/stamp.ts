@@ -1,4 +1,9 @@
 import { MAX_HEARTBEAT_AHEAD_MS } from '../lookup/freshness.ts';
+import type { InstanceDesc } from '../model/instance.ts';
+import type { CommonLifecyclerOptions } from './types.ts';
+
+/** A write that must be stamped this far ahead is reported: some clock is, or was, wrong. */
+const REPORTED_AHEAD_S = 60;
 
 /**
  * Heartbeats are times in whole seconds, and a merge takes an entry only if its heartbeat is newer. So each own write is
@@ -26,4 +31,17 @@ export function isTooFarAhead(
 ): boolean {
   const aheadS = stampUnixS - Math.floor(nowUnixMs / 1000);
   return aheadS > MAX_STAMP_AHEAD_S && aheadS * 1000 <= maxAheadMs / 2;
+}
+
+/** Warns if an entry had to get a stamp far ahead of our clock to replace its tombstone. R-45 */
+export function warnIfAhead(
+  { runtime, name }: CommonLifecyclerOptions,
+  { id, heartbeatUnixS }: InstanceDesc,
+): void {
+  const aheadS = heartbeatUnixS - Math.floor(runtime.clock.unixMs() / 1000);
+  if (aheadS < REPORTED_AHEAD_S) return;
+  runtime.log.warn(
+    { ring: name, instance: id, ahead_s: aheadS },
+    'the instance was taken out of the ring by a clock ahead of ours: check the clocks of this host and of the others',
+  );
 }
