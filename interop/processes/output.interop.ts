@@ -3,7 +3,6 @@ import { createServer } from 'node:http';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
 
-import { serverMain } from '../harness/build.ts';
 import { REPOSITORY_DIR } from '../harness/paths.ts';
 import { runCommand } from '../harness/run-command.ts';
 import { scratchFolder } from '../harness/scratch.ts';
@@ -24,7 +23,7 @@ afterAll(() => void api.close());
 async function shell(script: string): Promise<string> {
   const command = ['unshare', '--mount', 'bash', '-o', 'pipefail', '-c', script];
   return await runCommand(command, scratchFolder(), {
-    SERVER: await serverMain(),
+    SERVER: join(REPOSITORY_DIR, 'apps/server/bin/ml-server.js'),
     SIM: join(REPOSITORY_DIR, 'apps/sim/bin/ml-sim.js'),
     ML_SERVER_URL: `http://127.0.0.1:${api.address().port}`,
   });
