@@ -14,17 +14,23 @@ import { type SocketIoAdapterOptions, socketIoAdapter } from '@ml/cluster/socket
 import type { CreateDnsProviderOptions } from '@ml/dns-discovery/node';
 import type { JoinMemberlistOptions } from '@ml/gossip/node';
 import type { JoinKvOptions } from '@ml/kv/node';
+import { exposition, promRegisterer } from '@ml/metrics/prom';
 import type { JoinRingOptions } from '@ml/ring';
-import type { ReadyOptions } from '@ml/runtime';
+import type { LogOption, ReadyOptions } from '@ml/runtime';
+import type { LoggerService } from '@nestjs/common';
 import type { ThrottlerStorage as Throttler68 } from '@nestjs/throttler';
 import type { ThrottlerStorage as Throttler60 } from '@nestjs/throttler-6.0';
+import type { Registry } from '@prometheus-io/client';
+import type { ConsolaInstance } from 'consola';
 import { rateLimit as limit8 } from 'express-rate-limit';
 import { rateLimit as limit7 } from 'express-rate-limit-7';
 import Keyv56 from 'keyv';
 import Keyv55 from 'keyv-5.5';
 import Keyv6 from 'keyv-6';
 import { Pool } from 'pg';
+import type { Registry as PromClientRegistry } from 'prom-client';
 import { Server } from 'socket.io';
+import type { Logger as Winston } from 'winston';
 
 declare const cluster: ml.Cluster;
 
@@ -83,3 +89,10 @@ declare const refusing: Refusing<
   | SocketIoAdapterOptions
 >;
 refusing satisfies never;
+
+declare const hostLogger: Winston | ConsolaInstance | LoggerService;
+hostLogger satisfies LogOption;
+
+declare const hostRegistry: Registry | PromClientRegistry;
+promRegisterer(hostRegistry);
+void exposition(hostRegistry);

@@ -12,9 +12,9 @@ const [program, name, stop, order] = process.argv.slice(1);
 const way = WAYS[name];
 
 async function sendAndStop({ to, size }) {
-  const sender = await way.connect();
+  const sender = await way.connect(to);
   await way.send(sender, to, randomBytes(size));
-  if (stop !== 'exit') await sender[stop]();
+  if (stop !== 'exit') await sender[Symbol[stop] ?? stop](way.stopOptions);
 }
 
 async function receive(size) {
@@ -31,7 +31,7 @@ async function receive(size) {
 
 if (order === undefined) {
   openDelayedLink();
-  const sent = [1000, 50_000, 500_000, way.maxBytes];
+  const sent = [1000, 50_000, 500_000, way.maxBytes].filter((size) => size <= way.maxBytes);
   const arrived = [];
   for (const size of sent) arrived.push(await receive(size));
   console.log(JSON.stringify({ sent, arrived }));

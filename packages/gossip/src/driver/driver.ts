@@ -33,14 +33,13 @@ import { type Keyring, openPacket, sealPacket } from '../wire/encryption.ts';
 import type { WireLimits } from '../wire/index.ts';
 import { recordEvent } from './event-record.ts';
 import { LagMonitor } from './lag-monitor.ts';
+import { LongBroadcasts } from './long-broadcasts.ts';
 import type { PeerConnections } from './peer-connections.ts';
 
 /** How many events can wait for one reader. */
 const EVENT_CAPACITY = 1024;
 /** Size of a packet, also after decompression, that costs next to no CPU time. */
 const SMALL_PACKET_BYTES = 64 * 1024;
-/** Streams with long broadcasts to one member. More are dropped, as packets would be. */
-const MAX_STREAMS_PER_PEER = 16;
 const FAILURES_TO_WARN = 3;
 /** Between the pulls of a member that is behind. It grows with the cluster, as that of push/pulls does. */
 const PULL_INTERVAL_MS = 1500;
@@ -85,8 +84,7 @@ export class Driver {
     capacity: EVENT_CAPACITY,
     gap: (count) => ({ type: 'dropped', count }),
   });
-  /** Open streams with long broadcasts, by address. */
-  readonly #broadcastStreams = new Map<string, number>();
+  readonly #longBroadcasts: LongBroadcasts;
   #timer: Timer | undefined;
   #timerAt = 0;
   /** A round of gossip sends the same packet to several members, and it is encrypted once. */
@@ -116,6 +114,10 @@ export class Driver {
       ...options,
     };
     this.exchanges = new Exchanges(context);
+    this.#longBroadcasts = new LongBroadcasts(
+      options.runtime,
+      (closing) => new Exchanges({ ...context, closing }),
+    );
     this.#server = new StreamServer(context, this.exchanges);
     this.lag = new LagMonitor({
       runtime: options.runtime,
@@ -151,8 +153,11 @@ export class Driver {
   }
 
   close(): Promise<void> {
+    const { closer } = this.#options;
     this.flush();
-    return this.#options.closer.close();
+    // The part that is added last closes first, so the transport stays open for these streams.
+    if (!(this.closed || this.#longBroadcasts.isIdle)) closer.use(this.#longBroadcasts);
+    return closer.close();
   }
 
   /** Sends the application's queued messages to all members now, unless a delegate is the caller. */
@@ -259,30 +264,13 @@ export class Driver {
     transport.sendPacket(to, bytes, this.#packetOptions);
   }
 
-  async #sendLongBroadcast(to: Address, payload: Uint8Array): Promise<void> {
-    const streams = this.#broadcastStreams;
-    const peer = formatAddress(to);
-    const open = streams.get(peer) ?? 0;
-    if (open >= MAX_STREAMS_PER_PEER) return;
-    streams.set(peer, open + 1);
-    try {
-      await this.exchanges.sendUser(to, payload);
-    } catch (err) {
-      this.#options.runtime.log.debug({ to: peer, err }, 'a long broadcast was not sent');
-    } finally {
-      const left = (streams.get(peer) ?? 0) - 1;
-      if (left > 0) streams.set(peer, left);
-      else streams.delete(peer);
-    }
-  }
-
   #carryOut(effect: Effect): void {
     switch (effect.type) {
       case 'packet':
         this.#sendPacket(effect.to, effect.bytes);
         return;
       case 'streamMessage':
-        void this.#sendLongBroadcast(effect.to, effect.payload);
+        void this.#longBroadcasts.send(effect.to, effect.payload);
         return;
       case 'pushPull':
         for (const to of effect.to) void this.#pushPull(to, effect.isPullOnly === true);

@@ -434,6 +434,8 @@ export class KvMember {
     if (this.lifecycle.state.type === 'running' && this.#isAlone && isHolder)
       this.values.warnIfLost();
     this.dependents.stop();
+    // The memberlist does this too when it closes, but by then the delegate has nothing to send.
+    if (this.lifecycle.state.type === 'running') this.#memberlist?.wakeGossip({ toAll: true });
     this.#lateCodecs[Symbol.dispose]();
     for (const timer of this.#timers) timer[Symbol.dispose]();
     this.#observer?.[Symbol.dispose]();

@@ -89,3 +89,13 @@ describe('leaving', () => {
     expect(first.kv.journal.entries()[0]).toMatchObject({ kind: 'left', subject: second.kv.name });
   });
 });
+
+test('close() sends a write that no round of gossip has carried yet', async () => {
+  const c = fresh();
+  const [closing, other] = await c.startMany(2);
+  await c.runtime.runFor(5000);
+  await put(c, closing, 'k', 'a', 1);
+  await c.settle(closing.kv.close());
+  await c.runtime.runFor(100);
+  expect(seen(other, 'k', 'a')).toBe(1);
+});

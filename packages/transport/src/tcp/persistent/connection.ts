@@ -11,6 +11,8 @@ import { ResendBuffer } from './resend-buffer.ts';
 
 /** How long closing waits for unsent bytes. */
 const CLOSE_LIMIT_MS = 1000;
+/** Fewer bytes fit in TCP's initial window, so the kernel sends them at once. */
+const LINGER_ABOVE_BYTES = 8 * 1024;
 const PING = encodeFrame({ type: 'ping' });
 
 /** What all persistent connections of a transport share. */
@@ -54,6 +56,7 @@ export class Connection {
   readonly #held: HeldMessage = { bytes: 0, cut: () => this.#reject('memory') };
   readonly #closed = new Deferred<void>();
   readonly #sent = new ResendBuffer();
+  #resentBytes = 0;
   #receivedCount = 0;
   /** How many packets the replaced connection has delivered. Undefined if there was none, as in a restarted process. */
   #deliveredBefore: number | undefined;
@@ -77,7 +80,7 @@ export class Connection {
         context.metrics.receivedBytes.inc(chunk.length);
         this.receive(chunk);
       },
-      onEnd: () => this.destroy(),
+      onEnd: () => (this.unsentBytes > 0 ? this.close() : this.destroy()),
       onClose: () => {
         this.#state = 'closed';
         this.#closeLimit?.[Symbol.dispose]();
@@ -130,7 +133,9 @@ export class Connection {
   replace(previous: Connection): void {
     previous.destroy();
     this.#deliveredBefore = previous.#receivedCount;
-    const frames = previous.#sent.frames(this.#context.runtime.clock.now());
+    const now = this.#context.runtime.clock.now();
+    const frames = previous.#sent.frames(now);
+    this.#resentBytes = previous.#sent.recentBytes(now);
     if (frames.length > 0) this.write(concatBytes(frames.map(encodeFrame)));
   }
 
@@ -156,14 +161,21 @@ export class Connection {
     for (const frame of frames) if (this.#state !== 'closed') this.#handle(frame, sentBefore);
   }
 
-  /** Closes the connection once the operating system has taken what was written. */
-  close(): void {
+  /**
+   * Closes the connection once the operating system has taken what was written. If the kernel may still hold some of that, the
+   * connection lingers until the peer closes: any input for a closed socket causes a reset, which drops those bytes.
+   * @param options.expectsInput lingers in any case, and delivers the packets that arrive meanwhile
+   */
+  close({ expectsInput = false }: { readonly expectsInput?: boolean } = {}): void {
     if (this.#state === 'dialling') this.destroy();
     if (!this.isOpen) return;
     this.#state = 'closing';
     const timers = withGraceTurns(this.#context.runtime.timers);
     this.#closeLimit = timers.after(CLOSE_LIMIT_MS, () => this.destroy());
-    this.#socket.end(() => this.destroy());
+    const bytes = this.#resentBytes + this.#sent.recentBytes(this.#context.runtime.clock.now());
+    this.#socket.end(() => {
+      if (bytes <= LINGER_ABOVE_BYTES && !expectsInput) this.destroy();
+    });
   }
 
   destroy(): void {

@@ -152,7 +152,8 @@ export class ConnectionPool implements PersistentConnections {
 
   #remove(peer: Peer): void {
     if (this.#peersById.get(peer.id) === peer) this.#peersById.delete(peer.id);
-    this.#acceptedById.get(peer.id)?.close();
+    // The news of a member's leave can overtake its last packets.
+    this.#acceptedById.get(peer.id)?.close({ expectsInput: !this.#isClosed });
     this.#acceptedById.delete(peer.id);
     const address = formatAddress(peer.address);
     this.#peersByAddress.delete(address);

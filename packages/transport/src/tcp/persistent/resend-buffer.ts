@@ -23,6 +23,11 @@ export class ResendBuffer {
     return this.#packets.length;
   }
 
+  recentBytes(now: number): number {
+    this.#prune(now);
+    return this.#bytes;
+  }
+
   frames(now: number): readonly Frame[] {
     this.#prune(now);
     const first = this.count - this.#packets.length;

@@ -1,0 +1,49 @@
+import type { Runtime } from '@ml/runtime';
+import { type Address, formatAddress } from '@ml/transport';
+import type { Exchanges } from '../streams/exchanges.ts';
+
+/** Further broadcasts to that member are dropped, as packets would be. */
+const MAX_STREAMS_PER_PEER = 16;
+/** How long a closing member waits for its open streams. */
+const CLOSE_LIMIT_MS = 1000;
+
+/** Sends the broadcasts that fit in no packet, each on a stream of its own. */
+export class LongBroadcasts implements AsyncDisposable {
+  readonly #runtime: Runtime;
+  readonly #exchanges: Exchanges;
+  readonly #closed = new AbortController();
+  /** By address. */
+  readonly #sending = new Map<string, Set<Promise<void>>>();
+
+  /** @param exchangesUntil gives exchanges that the signal cuts. Those of the member end as soon as it begins to close. */
+  constructor(runtime: Runtime, exchangesUntil: (closed: AbortSignal) => Exchanges) {
+    this.#runtime = runtime;
+    this.#exchanges = exchangesUntil(this.#closed.signal);
+  }
+
+  get isIdle(): boolean {
+    return this.#sending.size === 0;
+  }
+
+  /** Never rejects. */
+  async send(to: Address, payload: Uint8Array): Promise<void> {
+    const peer = formatAddress(to);
+    const open = this.#sending.get(peer) ?? new Set();
+    if (open.size >= MAX_STREAMS_PER_PEER) return;
+    const sent = this.#exchanges.sendUser(to, payload);
+    this.#sending.set(peer, open.add(sent));
+    try {
+      await sent;
+    } catch (err) {
+      this.#runtime.log.debug({ to: peer, err }, 'a long broadcast was not sent');
+    } finally {
+      open.delete(sent);
+      if (open.size === 0) this.#sending.delete(peer);
+    }
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    using _limit = this.#runtime.timers.after(CLOSE_LIMIT_MS, () => this.#closed.abort());
+    await Promise.allSettled([...this.#sending.values()].flatMap((open) => [...open]));
+  }
+}
