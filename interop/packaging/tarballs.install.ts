@@ -70,6 +70,14 @@ test('esbuild bundles one copy, in both module formats', async () => {
   }
 });
 
+test('runPerKey() with options of type any compiles as either kind of tasks', async () => {
+  const { run } = userProject();
+  await run('npm', 'install', tarball('packages/ring'), '@types/node@20');
+  const tsc = join(REPOSITORY_DIR, 'node_modules/typescript/bin/tsc');
+  const flags = ['--strict', '--module', 'nodenext', '--types', 'node'];
+  expect(await run('node', tsc, ...flags, 'task-options.mts')).toBe('');
+});
+
 test('Fastify and Hono need neither casts nor the packages of Express, which are used where installed', async () => {
   const { folder, run } = userProject();
   const libraries = [
@@ -88,7 +96,7 @@ test('Fastify and Hono need neither casts nor the packages of Express, which are
     '--types',
     'node',
   ];
-  const compile = () => run('node', tsc, ...flags, 'fastify-session.mts', 'task-options.mts');
+  const compile = () => run('node', tsc, ...flags, 'fastify-session.mts');
   const bundled = async (file: string, extension: string) => {
     const outfile = join(scratchFolder(), `bundle.${extension}`);
     const format = extension === 'cjs' ? 'cjs' : 'esm';
