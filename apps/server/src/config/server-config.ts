@@ -140,7 +140,7 @@ const valuesSection = section({
     flag: 'values.join-wait',
     default: -1,
     category: 'advanced',
-    help: 'How long after its start a node that has not joined answers 503 for values and owners. Values from its file are served at once. 0: until it has joined. auto: 1m, or until it counts as the first of its cluster. With a duration, values also wait for seeds that are down.',
+    help: 'How long after its start a node that has not joined answers 503 for values and owners. Values from its file are served at once. 0: until it has joined. auto: 1m, or until it counts as the first of its cluster. With a duration, values also wait for seeds that are down. A node that a seed refuses for its secret or label is not ready for this long; with auto, until that seed has gone.',
   }),
 });
 
