@@ -1,9 +1,11 @@
+import assert from 'node:assert';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type * as Kv from '@ml/kv';
 import type * as Ring from '@ml/ring';
 import { VirtualRuntime } from '@ml/runtime/virtual';
 import { SimNetwork } from '@ml/transport/sim';
+import { writeValues } from './workers/values.ts';
 
 /** A packet on a persistent connection, the answer to its ping and an ACK, each with TCP and IP headers. */
 export const PACKET_OVERHEAD_BYTES = 200;
@@ -32,6 +34,8 @@ interface Pod {
 export interface Cost {
   /** What each member sends in a second. */
   readonly kB: number;
+  /** What all members send together. */
+  readonly totalMB: number;
   /** For how long any instance took a running one for unhealthy. */
   readonly unhealthyS: number;
 }
@@ -40,6 +44,10 @@ export interface Cost {
 export class SimulatedRing {
   /** Oldest first. */
   readonly pods: Set<Pod> = new Set();
+  /** Whether a new store has every member as a seed, and not only the three youngest. */
+  joinsByDns: boolean = false;
+  /** The addresses in DNS, with those of the stores that are starting. */
+  readonly #listed = new Set<string>();
   readonly #time = new VirtualRuntime({ seed: 1 });
   readonly #instances = new Map<Pod, { readonly joined: Ring.JoinedRing; readonly at: number }>();
   readonly #network: SimNetwork;
@@ -67,30 +75,38 @@ export class SimulatedRing {
     await this.wait(16);
   }
 
-  /** Starts a store, whose seeds are the youngest members. */
-  async start({ createMemberlistKv, ringCodec }: Packages = this.#packages): Promise<Pod> {
-    const at = this.#started++;
-    const [name, host] = [`worker-${at}`, `10.0.${at >> 7}.${(at & 127) + 1}`];
-    const runtime = this.#time.node(name);
-    const starting = createMemberlistKv({
-      name,
-      runtime,
-      codecs: [ringCodec],
-      join: [...this.pods].slice(-SEEDS).map(({ kv }) => kv.identity.addr),
-      transport: this.#network.transport({ host, port: 7946 }),
-      dns: { resolve: async () => ({ addresses: [], failures: [], notFound: [] }) },
-      resolveHost: async () => [],
-    });
-    const pod = { name, host, runtime, kv: await this.#time.settle(starting) };
-    this.pods.add(pod);
-    return pod;
+  /** Starts the first store, with this many plain values. */
+  async fill(count: number, bytes: number): Promise<void> {
+    await this.#time.settle(writeValues((await this.start()).kv, count, bytes));
   }
 
-  async register(pod: Pod): Promise<void> {
-    const joined = await this.#time.settle(
-      this.#packages.joinRing({ kv: pod.kv, name: 'workers' }),
-    );
-    this.#instances.set(pod, { joined, at: this.#time.now });
+  start(packages: Packages = this.#packages): Promise<Pod> {
+    return this.#time.settle(this.#open(packages));
+  }
+
+  /** Starts instances within 2 s, and runs them. @throws {AssertionError} unless all see each other by then */
+  async startTogether(size: number, seconds: number): Promise<void> {
+    for (let at = 0; at < size; at++) {
+      void this.#open(this.#packages).then((pod) => this.#joinRing(pod));
+      await this.#time.runFor(2000 / size);
+    }
+    await this.wait(seconds - 2);
+    assert(this.#instances.size === size && this.#areAllHealthy(), 'the ring has formed');
+  }
+
+  /** Replaces a tenth of the instances every 10 s, three times. */
+  async deploy(): Promise<void> {
+    for (let step = 0; step < 3; step++) {
+      const old = this.oldest(Math.ceil(this.pods.size / 10));
+      for (const _ of old) await this.register(await this.start());
+      await this.wait(5);
+      for (const pod of old) this.stop(pod);
+      await this.wait(5);
+    }
+  }
+
+  register(pod: Pod): Promise<void> {
+    return this.#time.settle(this.#joinRing(pod));
   }
 
   oldest(count: number): readonly Pod[] {
@@ -128,10 +144,43 @@ export class SimulatedRing {
     this.#tally = { memberMs: 0, unhealthyMs: 0 };
     await episode(this);
     const { memberMs, unhealthyMs } = this.#tally;
-    return { kB: (this.#sentBytes() - before) / memberMs, unhealthyS: unhealthyMs / 1000 };
+    const bytes = this.#sentBytes() - before;
+    return { kB: bytes / memberMs, totalMB: bytes / 1e6, unhealthyS: unhealthyMs / 1000 };
+  }
+
+  async #open({ createMemberlistKv, ringCodec }: Packages): Promise<Pod> {
+    const at = this.#started++;
+    const [name, host] = [`worker-${at}`, `10.0.${at >> 7}.${(at & 127) + 1}`];
+    const runtime = this.#time.node(name);
+    const youngest = [...this.#listed].slice(-SEEDS);
+    this.#listed.add(`${host}:7946`);
+    const kv = await createMemberlistKv({
+      name,
+      runtime,
+      codecs: [ringCodec],
+      join: this.joinsByDns ? ['dns+workers:7946'] : youngest,
+      transport: this.#network.transport({ host, port: 7946 }),
+      dns: {
+        resolve: async (names) => ({
+          addresses: names.length > 0 ? runtime.random.shuffle([...this.#listed]) : [],
+          failures: [],
+          notFound: [],
+        }),
+      },
+      resolveHost: async () => [],
+    });
+    const pod = { name, host, runtime, kv };
+    this.pods.add(pod);
+    return pod;
+  }
+
+  async #joinRing(pod: Pod): Promise<void> {
+    const joined = await this.#packages.joinRing({ kv: pod.kv, name: 'workers' });
+    this.#instances.set(pod, { joined, at: this.#time.now });
   }
 
   #forget(pod: Pod): void {
+    this.#listed.delete(pod.kv.identity.addr);
     this.pods.delete(pod);
     this.#instances.delete(pod);
   }

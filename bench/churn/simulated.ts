@@ -30,15 +30,7 @@ const IDLE: Episode = { what: 'idle', atMost: large ? 10 : 3.3, run: (ring) => r
 const DEPLOY: Episode = {
   what: 'a deploy replaces a tenth of the instances every 10 s',
   atMost: large ? 105 : 25,
-  async run(ring) {
-    for (let step = 0; step < 3; step++) {
-      const old = ring.oldest(Math.ceil(SIZE / 10));
-      for (const _ of old) await ring.register(await ring.start());
-      await ring.wait(5);
-      for (const pod of old) ring.stop(pod);
-      await ring.wait(5);
-    }
-  },
+  run: (ring) => ring.deploy(),
 };
 const DISTURBANCES: readonly Episode[] = [
   {
