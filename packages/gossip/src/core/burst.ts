@@ -11,6 +11,8 @@ const ROUND_BYTES = 64 * 1024;
 const ROUND_STREAMS = 8;
 const ROUND_STREAM_BYTES = 10 * 1024 * 1024;
 const OVERHEAD_BYTES = COMPOUND_PART_OVERHEAD + USER_PART_OVERHEAD;
+/** With the large packets of TCP, only a closing member sends a burst. That must have room for the longest broadcast. */
+const LAST_ROUND_BYTES = 1024 * 1024 + OVERHEAD_BYTES;
 
 /** The application's messages for a round in which they do not fit in one packet. Each target gets all of them. G-74 */
 export interface Burst {
@@ -38,7 +40,10 @@ export function takeBurst(
   { packetBytes, copies }: { readonly packetBytes: number; readonly copies: number },
 ): Burst {
   const isLong = (length: number): boolean => length + OVERHEAD_BYTES > packetBytes;
-  let freeBytes = Math.min(ROUND_PACKETS * packetBytes, ROUND_BYTES);
+  let freeBytes =
+    packetBytes > ROUND_BYTES
+      ? Math.min(packetBytes, LAST_ROUND_BYTES)
+      : Math.min(ROUND_PACKETS * packetBytes, ROUND_BYTES);
   let freeStreams = ROUND_STREAMS;
   let freeStreamBytes = ROUND_STREAM_BYTES;
   const accepts = (length: number): boolean => {

@@ -118,3 +118,19 @@ test('a meta() or an onMessage with which 0.1.0 started gets a warning', async (
   await using b = await joinMemberlist({ ...local, onMessage: false });
   expect(b.members()).toHaveLength(1);
 });
+
+test.each(['dskit', 'hashicorp'])(
+  'close() sends a long broadcast on the network %s',
+  async (network) => {
+    const options = { host: '127.0.0.1', port: 0, log: false, network };
+    const lengths = [];
+    await using a = await joinMemberlist({
+      ...options,
+      onMessage: ({ length }) => void lengths.push(length),
+    });
+    const b = await joinMemberlist({ ...options, join: `127.0.0.1:${a.self.address.port}` });
+    b.broadcast(new Uint8Array(2 ** 20));
+    await b.close();
+    await expect.poll(() => lengths).toContain(2 ** 20);
+  },
+);

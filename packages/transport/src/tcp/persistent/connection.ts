@@ -23,6 +23,8 @@ export interface ConnectionContext {
   readonly budget: ReceiveBudget;
   /** The event-loop lag of this process. */
   readonly lagMs: () => number;
+  /** Whether the transport is closing. */
+  readonly isClosing: () => boolean;
   readonly onPacket: (packet: Packet, on: Connection) => void;
   readonly onRejected: (remote: Address, reason: InboundLimit | 'malformed') => void;
 }
@@ -162,11 +164,10 @@ export class Connection {
   }
 
   /**
-   * Closes the connection once the operating system has taken what was written. If the kernel may still hold some of that, the
-   * connection lingers until the peer closes: any input for a closed socket causes a reset, which drops those bytes.
-   * @param options.expectsInput lingers in any case, and delivers the packets that arrive meanwhile
+   * Lingers until the peer closes too, since the news of a member's leave can overtake its last packets. A closing transport
+   * needs no more input. It lingers only if the kernel may still hold bytes, which any input for a closed socket would drop.
    */
-  close({ expectsInput = false }: { readonly expectsInput?: boolean } = {}): void {
+  close(): void {
     if (this.#state === 'dialling') this.destroy();
     if (!this.isOpen) return;
     this.#state = 'closing';
@@ -174,7 +175,7 @@ export class Connection {
     this.#closeLimit = timers.after(CLOSE_LIMIT_MS, () => this.destroy());
     const bytes = this.#resentBytes + this.#sent.recentBytes(this.#context.runtime.clock.now());
     this.#socket.end(() => {
-      if (bytes <= LINGER_ABOVE_BYTES && !expectsInput) this.destroy();
+      if (bytes <= LINGER_ABOVE_BYTES && this.#context.isClosing()) this.destroy();
     });
   }
 

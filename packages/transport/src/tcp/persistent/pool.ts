@@ -13,7 +13,8 @@ const UNKNOWN_PEER_LIMIT_MS = 30_000;
 /** Shared by the members that lag. Each report goes to every peer, so reading more of them could keep all members lagging. */
 const LAG_REPORTS_PER_S = 32;
 
-export interface ConnectionPoolOptions extends Omit<ConnectionContext, 'lagMs' | 'onPacket'> {
+export interface ConnectionPoolOptions
+  extends Omit<ConnectionContext, 'lagMs' | 'isClosing' | 'onPacket'> {
   readonly onPacket: (packet: Packet) => void;
   readonly sockets: TcpSockets;
   readonly advertised: Address;
@@ -46,7 +47,12 @@ export class ConnectionPool implements PersistentConnections {
       options.onPacket(packet);
       this.#delivering = undefined;
     };
-    this.#context = { ...options, lagMs: () => this.#lagMs, onPacket };
+    this.#context = {
+      ...options,
+      lagMs: () => this.#lagMs,
+      isClosing: () => this.#isClosed,
+      onPacket,
+    };
     this.#limit = Math.floor(Math.min(maxInboundConnections, maxConnectionsPerAddress) / 2);
   }
 
@@ -110,7 +116,7 @@ export class ConnectionPool implements PersistentConnections {
     }
     const id = (): string => connection.peerId ?? '';
     const limit = withGraceTurns(this.#context.runtime.timers).after(UNKNOWN_PEER_LIMIT_MS, () => {
-      if (!this.#peersById.has(id())) connection.close();
+      if (!this.#peersById.has(id())) connection.destroy();
     });
     const connection: Connection = new Connection(socket, this.#context, {
       onHello: () => {
@@ -152,8 +158,7 @@ export class ConnectionPool implements PersistentConnections {
 
   #remove(peer: Peer): void {
     if (this.#peersById.get(peer.id) === peer) this.#peersById.delete(peer.id);
-    // The news of a member's leave can overtake its last packets.
-    this.#acceptedById.get(peer.id)?.close({ expectsInput: !this.#isClosed });
+    this.#acceptedById.get(peer.id)?.close();
     this.#acceptedById.delete(peer.id);
     const address = formatAddress(peer.address);
     this.#peersByAddress.delete(address);
