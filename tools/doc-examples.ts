@@ -1,11 +1,10 @@
 /**
- * Checks the doc comments of the main calls: `tsx tools/doc-examples.ts`. Needs a build.
- * Each overload that is not deprecated must have an `@example`, which must compile as a module of strict TypeScript.
+ * Extracts the `@example` of each main call into a strict TypeScript project, which `pnpm typecheck` then compiles. Needs a build.
+ * Fails if an overload that is not deprecated has no example.
  */
-import { readFileSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import process from 'node:process';
-import ts from 'typescript';
 import { entryPointsOf, ROOT } from './packaging/workspace.ts';
 
 /** By their declaration file, which is what an editor reads. */
@@ -19,8 +18,9 @@ const MAIN_CALLS: Readonly<Record<string, readonly string[]>> = {
 };
 
 const faults: string[] = [];
-/** By the path of a file that exists only for the compiler. */
-const examples = new Map<string, string>();
+const project = join(ROOT, 'tools/.build/doc-examples');
+rmSync(project, { recursive: true, force: true });
+mkdirSync(project, { recursive: true });
 for (const [file, names] of Object.entries(MAIN_CALLS)) {
   const text = readFileSync(join(ROOT, 'packages', `${file}.d.ts`), 'utf8');
   for (const name of names) {
@@ -29,12 +29,23 @@ for (const [file, names] of Object.entries(MAIN_CALLS)) {
     for (const [at, comment] of comments.entries()) {
       const code = /@example.*?```ts(.*?)```/s.exec(comment)?.[1]?.replace(/^\s*\* ?/gm, '');
       if (code === undefined) faults.push(`overload ${at + 1} of ${name}() has no @example`);
-      else examples.set(join(ROOT, 'tools', `example-of-${name}-${at + 1}.mts`), code);
+      else writeFileSync(join(project, `${name}-${at + 1}.mts`), code);
     }
   }
 }
-faults.push(...compilerErrors());
-console.log(faults.join('\n') || `${examples.size} examples compile`);
+const compilerOptions = {
+  strict: true,
+  noEmit: true,
+  skipLibCheck: true,
+  module: 'nodenext',
+  target: 'es2023',
+  types: ['node'],
+  paths: Object.fromEntries(
+    [...entryPointsOf(ROOT, 'types')].map(([name, file]) => [name, [file]]),
+  ),
+};
+writeFileSync(join(project, 'tsconfig.json'), JSON.stringify({ compilerOptions }));
+for (const fault of faults) console.error(fault);
 process.exitCode = Number(faults.length > 0);
 
 /** The doc comment of each overload, or `''` if one has none. */
@@ -44,21 +55,4 @@ function commentsOf(name: string, text: string): readonly string[] {
     const before = text.slice(0, index).trimEnd();
     return before.endsWith('*/') ? before.slice(before.lastIndexOf('/**')) : '';
   });
-}
-
-function compilerErrors(): readonly string[] {
-  const options: ts.CompilerOptions = {
-    strict: true,
-    skipLibCheck: true,
-    module: ts.ModuleKind.NodeNext,
-    target: ts.ScriptTarget.ES2023,
-    types: ['node'],
-    paths: Object.fromEntries(
-      [...entryPointsOf(ROOT, 'types')].map(([name, file]) => [name, [file]]),
-    ),
-  };
-  const host = ts.createCompilerHost(options);
-  host.readFile = (file) => examples.get(resolve(file)) ?? ts.sys.readFile(file);
-  const program = ts.createProgram([...examples.keys()], options, host);
-  return ts.getPreEmitDiagnostics(program).map((error) => ts.formatDiagnostic(error, host));
 }
