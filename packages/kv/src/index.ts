@@ -4,7 +4,12 @@ export { type InMemoryKvOptions, InMemoryStore, inMemoryKv } from './client/in-m
 export type { SharedCounter } from './client/shared-counter.ts';
 export type { Codec, OnSkipped } from './codecs/codec.ts';
 export { type CounterShares, counterCodec } from './codecs/counter.ts';
-export type { Heartbeat, HeartbeatCodec, HeartbeatWriter } from './codecs/heartbeats.ts';
+export type {
+  Heartbeat,
+  HeartbeatCodec,
+  /** @deprecated Internal to the `@ml` packages. */
+  HeartbeatWriter,
+} from './codecs/heartbeats.ts';
 export {
   type JsonLwwOptions,
   jsonLww,

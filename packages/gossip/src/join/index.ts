@@ -1,11 +1,34 @@
 // Resolving seeds, joining and rejoining. For the other `@ml` packages: programs use `joinMemberlist`, `joinKv` or `joinCluster`.
-export { hostOf, isLoopbackHost } from './address.ts';
-export { isAlone } from './alone.ts';
+export {
+  /** @deprecated Internal to the `@ml` packages. */
+  hostOf,
+  /** @deprecated Internal to the `@ml` packages. */
+  isLoopbackHost,
+} from './address.ts';
+export {
+  /** @deprecated Internal to the `@ml` packages. */
+  isAlone,
+} from './alone.ts';
 export { ClusterJoinError, FastJoinError } from './errors.ts';
 export type { JoinFailure } from './joiner.ts';
 export type { SeedExchanges } from './joining.ts';
-export { catchUp, rejoin } from './push-pull.ts';
-export { REJOIN_INTERVAL_MS } from './rejoiner.ts';
-export { JoinSchedule } from './schedule.ts';
+export {
+  /** @deprecated Internal to the `@ml` packages. */
+  catchUp,
+  /** @deprecated Internal to the `@ml` packages. */
+  rejoin,
+} from './push-pull.ts';
+export {
+  /** @deprecated Internal to the `@ml` packages. */
+  REJOIN_INTERVAL_MS,
+} from './rejoiner.ts';
+export {
+  /** @deprecated Internal to the `@ml` packages. */
+  JoinSchedule,
+} from './schedule.ts';
 export { Seeds, type SeedView, seedLookups } from './seeds.ts';
-export { type JoinState, SEARCH_LIMIT_MS } from './state.ts';
+export {
+  type JoinState,
+  /** @deprecated Internal to the `@ml` packages. */
+  SEARCH_LIMIT_MS,
+} from './state.ts';

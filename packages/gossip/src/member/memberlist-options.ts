@@ -28,9 +28,9 @@ export interface MemberlistOptions extends DelegateOptions {
    * journals; other programs read `Memberlist.events`.
    */
   readonly onEvent?: (event: MemberEvent) => void;
-  /** For the other `@ml` packages: the `JoinSchedule` that joins this member. Default: none. */
+  /** @deprecated Internal: the `JoinSchedule` that joins this member. Default: none. */
   readonly joining?: Joining;
-  /** For the other `@ml` packages: the lag meter of a caller that ticks it. Default: one that ticks only during a spike. */
+  /** @deprecated Internal: the lag meter of a caller that ticks it. Default: one that ticks only during a spike. */
   readonly eventLoop?: EventLoop;
   /** Shared between members in one process to intern the data about each member. Default: no sharing. */
   readonly pool?: MemberPool;

@@ -210,7 +210,7 @@ export interface MemberlistKvOptions extends Partial<MemberlistKvSettings> {
    * it requests from the first contact on, and each unresponsive address takes 2 seconds. Default false, as in dskit.
    */
   readonly startAfterFirstAnswer?: boolean;
-  /** For `@ml/cluster`: a member whose seeds are all on its machine can be the first without being among them. Default false. */
+  /** @deprecated Internal: a member whose seeds are all on its machine can be the first without being among them. Default false. */
   readonly mayBeUnlisted?: boolean;
   /** Encrypts packets and streams, see `createKeyring` of `@ml/gossip/node`. Default: no encryption. */
   readonly keyring?: Keyring | undefined;
@@ -220,7 +220,7 @@ export interface MemberlistKvOptions extends Partial<MemberlistKvSettings> {
   readonly metrics?: Registerer | PromRegistry;
   /** Settings of the gossip protocol that differ from `gossipPresets.dskit`, or `lan` on HashiCorp's network. Use the same on all members. */
   readonly gossip?: Partial<GossipConfig>;
-  /** For the other `@ml` packages: the lag meter of a caller that ticks it. Default: one that ticks only during a spike. */
+  /** @deprecated Internal: the lag meter of a caller that ticks it. Default: one that ticks only during a spike. */
   readonly eventLoop?: EventLoop;
   /** Shared between members in one process to intern the data about each member. Default: one of its own. */
   readonly pool?: MemberPool;
