@@ -28,7 +28,10 @@ export interface JoinKvOptions
   extends ListenOptions,
     NetworkOptions,
     Optional<Omit<MemberlistKvSettings, 'join' | 'randomizeName'>> {
-  /** A human-readable name. A random suffix makes it unique. Default: the host name. */
+  /**
+   * The name of this process. Default: the host name. Gossip adds a random suffix, but a ring uses the name as it is for its
+   * instance id. So give each process in a ring its own name: a second one with the same name does not get ready.
+   */
   readonly name?: string | undefined;
   /**
    * Seed addresses: `10.0.0.1:7946`, `host:port`, `dns+host:port` for all addresses of a name, or `dnssrv+name` for SRV
@@ -76,9 +79,20 @@ const OPTIONS: OptionNames<JoinKvOptions> = {
 };
 
 /**
- * Opens a store that this process shares with others. Resolves when it has copied the values of some members. If nobody
- * answers it starts alone, and keeps retrying. The process stays alive until the store is closed.
+ * Makes this process a member of a cluster that shares an eventually consistent key-value store. Each member has a replica in
+ * memory. Use the result for `values()` and `counter()`, or pass it to `joinRing()`.
  *
+ * The member listens on port 7946 by default, and copies the store from the addresses in `join`, its seeds. If no seed answers, the call
+ * still resolves, and the member keeps trying: `ready()` waits for the outcome. The process stays alive until `shutdown()` or `close()`.
+ *
+ * @example
+ * ```ts
+ * import { joinKv } from '@ml/kv/node';
+ *
+ * const kv = await joinKv({ join: 'dns+workers:7946', secret: process.env.CLUSTER_SECRET });
+ * process.once('SIGTERM', () => void kv.shutdown());
+ * await kv.values().set('maintenance', false);
+ * ```
  * @throws {KvOptionsError} when an option is unknown or wrong @throws {BindError} when the port is in use
  * @throws {AdvertiseError} when there is no address that others could dial @throws {TlsConfigError}
  * @throws {FastJoinError} when nobody answers and `abortIfFastJoinFails` is set @throws {ValuesFileError}

@@ -129,10 +129,20 @@ const OPTIONS: OptionNames<JoinClusterOptions> = {
 };
 
 /**
- * Makes this process a member of a cluster. Resolves when it listens and another member has answered, or none has in
- * time. Joining continues in the background, see {@link Cluster.ready}. The process stays alive until the cluster is
- * closed.
+ * Makes this process a member of a cluster whose members share maps, locks, jobs and rate limits, and send each other
+ * requests. For shared values or a ring alone, `joinKv()` of `@ml/kv/node` is enough.
  *
+ * The call resolves when one of the addresses in `join` has answered, or none has in time. Joining then continues in the
+ * background, and {@link Cluster.ready} waits for it. The process stays alive until `shutdown()` or `close()`.
+ *
+ * @example
+ * ```ts
+ * import { joinCluster } from '@ml/cluster';
+ *
+ * const cluster = await joinCluster({ label: 'shop', join: 'dns+shop:7946', secret: process.env.CLUSTER_SECRET });
+ * process.once('SIGTERM', () => void cluster.shutdown());
+ * await cluster.map('flags').set('beta', true);
+ * ```
  * @throws {ClusterOptionsError} when an option is unknown or wrong, or the secret is weak
  * @throws {BindError} when the port is in use
  * @throws {AdvertiseError} when there is no address that others could dial @throws {TlsConfigError}

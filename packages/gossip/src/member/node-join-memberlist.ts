@@ -98,9 +98,21 @@ const OPTIONS: OptionNames<JoinMemberlistOptions> = {
 const NOTHING = new Uint8Array(0);
 
 /**
- * Makes this process a member of a cluster. Resolves when it has tried to join the others. If nobody answers it starts
- * alone. It keeps joining the addresses in `join` that are not members. The process stays alive until the memberlist is closed.
+ * Makes this process a member of a cluster, in which it sees who else is running, and can send them messages. It shares no
+ * data: for that use `joinKv()` of `@ml/kv/node`.
  *
+ * The call resolves when the member has tried the addresses in `join`, its seeds. If none answers, it starts alone, and keeps
+ * trying them. The process stays alive until the memberlist is closed.
+ *
+ * @example
+ * ```ts
+ * import { joinMemberlist } from '@ml/gossip/node';
+ *
+ * const memberlist = await joinMemberlist({ join: 'dns+workers:7946' });
+ * console.log(memberlist.members().map((member) => member.name));
+ * await memberlist.leave();
+ * await memberlist.close();
+ * ```
  * @throws {GossipConfigError} when an option is unknown or wrong @throws {BindError} when the port is in use
  * @throws {AdvertiseError} when there is no address that others could dial @throws {TlsConfigError}
  * @throws {MetaTooLongError} @throws {AbortedError} when `signal` aborts

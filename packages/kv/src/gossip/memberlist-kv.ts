@@ -101,7 +101,7 @@ export class MemberlistKv implements AsyncDisposable {
 
   /**
    * The addresses that did not answer the last attempts to join, if this member has seeds but no peers. Otherwise
-   * undefined. K-44
+   * undefined.
    */
   get isolation(): readonly JoinFailure[] | undefined {
     return this.#member.isolation;
@@ -120,12 +120,27 @@ export class MemberlistKv implements AsyncDisposable {
     return this.#member.waitingFor;
   }
 
-  /** The seeds that accept connections but have not answered the first join, so this replica may lack the cluster's data. G-79 */
+  /** The seeds that accept connections but have not answered the first join, so this replica may lack the cluster's data. */
   get pendingSeeds(): readonly string[] {
     return this.#member.joins.pendingSeeds;
   }
 
-  /** Plain JSON values, which need no codec. They are those of `ml-server`'s HTTP API. @throws {KvOptionsError} */
+  /**
+   * JSON values that all members share. A write is stored on this member at once, and usually reaches the others within a
+   * second. Of two writes to one key, the later one wins. Calls wait until this member has joined its cluster or counts as
+   * its first member. The console and the HTTP API of `ml-server` show the same values.
+   *
+   * @example
+   * ```ts
+   * import { joinKv } from '@ml/kv/node';
+   *
+   * const kv = await joinKv({ join: 'dns+workers:7946' });
+   * const flags = kv.values<boolean>({ prefix: 'flags/' });
+   * await flags.set('beta', true);
+   * console.log(await flags.get('beta'));
+   * ```
+   * @throws {KvOptionsError}
+   */
   values<T = unknown, Input = never>(options: ValuesOptions<T, Input> = {}): Values<T, Input> {
     return this.#member.values.view(options);
   }
@@ -136,7 +151,19 @@ export class MemberlistKv implements AsyncDisposable {
   }
 
   /**
-   * A PN-counter under `key`, which all members can change concurrently.
+   * A counter that all members can raise and lower at the same time, without overwriting each other (a PN-counter). Its value is
+   * eventually consistent. Each process that changes a counter leaves about 56 bytes in it until the key is deleted, so use
+   * a fixed set of counters and not one for each customer.
+   *
+   * @example
+   * ```ts
+   * import { joinKv } from '@ml/kv/node';
+   *
+   * const kv = await joinKv({ join: 'dns+workers:7946' });
+   * const visits = kv.counter('visits');
+   * await visits.add(1);
+   * console.log(await visits.value());
+   * ```
    * @throws {CodecNotRegisteredError} when `counterCodec` is not among the codecs
    */
   counter(key: string): SharedCounter {
@@ -145,7 +172,7 @@ export class MemberlistKv implements AsyncDisposable {
 
   /**
    * Makes this member an observer of a codec's keys, except those that it writes; without a codec, of all keys. It reads
-   * and relays their values, but is no replica: they end with the last other member that holds them. K-65
+   * and relays their values, but is no replica: they end with the last other member that holds them.
    */
   observe(codec?: Pick<Codec<AnyMergeable>, 'id'>): void {
     this.#member.observe(codec);
@@ -159,17 +186,17 @@ export class MemberlistKv implements AsyncDisposable {
     await this.#member.addCodec(codec);
   }
 
-  /** For the other `@ml` packages: what leaves and stops with this store. */
+  /** @deprecated Internal: what leaves and stops with this store. */
   get dependents(): Pick<Dependents, 'add' | 'leave' | 'waitFor'> {
     return this.#member.dependents;
   }
 
-  /** For the other `@ml` packages: the messages about the tasks of `runPerKey()`. */
+  /** @deprecated Internal: the messages about the tasks of `runPerKey()`. */
   get taskChannel(): TaskChannel {
     return this.#member.sync.tasks;
   }
 
-  /** Lets vectors carry this member's heartbeats under a key whose codec has `heartbeats`. `joinRing()` calls it. K-81 */
+  /** @deprecated Internal: `joinRing()` calls it, so that vectors carry this member's heartbeats under `key`. */
   useVectors(key: string, writer: HeartbeatWriter): void {
     this.#member.sync.vectors.addWriter(key, writer);
   }
@@ -251,8 +278,22 @@ export class MemberlistKv implements AsyncDisposable {
   }
 
   /**
-   * Leaves and closes, within the timeout. The tasks and `flush` of its rings have until 5 seconds before that, or two thirds
-   * of it if that is later. Never rejects; a second call waits for the first.
+   * Stops this member gracefully, within `timeoutMs`, by default 25 seconds. Call it on SIGTERM. It takes these steps:
+   *
+   * 1. It takes this member out of its rings, and aborts and awaits their tasks. Tasks and `flush` have until 5 seconds before
+   *    the timeout, or two thirds of the timeout if that is later.
+   * 2. It leaves the cluster, and waits until other members hold its writes.
+   * 3. It closes the store, so that the process can exit.
+   *
+   * It never rejects, and a second call waits for the first. Inside a task, write `void kv.shutdown()`, because step 1 waits for that task.
+   *
+   * @example
+   * ```ts
+   * import { joinKv } from '@ml/kv/node';
+   *
+   * const kv = await joinKv({ join: 'dns+workers:7946' });
+   * process.once('SIGTERM', () => void kv.shutdown({ timeoutMs: 10_000 }));
+   * ```
    */
   shutdown(options?: ShutdownOptions): Promise<void> {
     this.#shutdown ??= this.#shutDown(new ShutdownBudget(this.runtime, options));
@@ -279,11 +320,22 @@ export class MemberlistKv implements AsyncDisposable {
   }
 
   /**
-   * Takes its instances out of their rings, leaves the cluster, and waits until remaining members hold all that was written
-   * until then. If they do not within the timeouts, it logs a warning. Reads and lookups keep working until {@link close}.
-   * After the leave, a write of plain values rejects. `counter.add()` and `cas()` resolve, but log a warning and are not gossiped.
-   * A second call waits for the first.
-   * @param options.strict whether to reject in that case, and also as the last member. Default false: it never rejects.
+   * Takes this member out of its rings and its cluster, and waits until other members confirm that they hold its writes. If
+   * none does in time, it logs a warning. A second call waits for the first. Most programs call {@link shutdown}, which also closes the store.
+   *
+   * Reads and lookups keep working until {@link close}. After the leave, a write of plain values rejects. `counter.add()` and
+   * `cas()` resolve, but log a warning and are not gossiped.
+   *
+   * @example
+   * ```ts
+   * import { joinKv } from '@ml/kv/node';
+   *
+   * const kv = await joinKv({ join: 'dns+workers:7946' });
+   * await kv.values().set('imported', true);
+   * // A script that only writes must fail if no other member has its data.
+   * await kv.leave({ strict: true }).finally(() => kv.close());
+   * ```
+   * @param options.strict whether to reject if the writes are not confirmed, which includes being the last member. Default false: it never rejects.
    * @throws {HandoverError | KvClosedError}
    */
   async leave(options?: { readonly strict?: boolean }): Promise<void> {
