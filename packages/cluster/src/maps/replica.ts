@@ -189,7 +189,7 @@ export class MapReplica implements Feature {
     await Promise.all([isSaved, this.#replicator.handOver(limitMs, isSaved)]);
   }
 
-  /** Sends the writes that came during the handover. Never rejects. */
+  /** Sends the writes that came during the map handover. Never rejects. */
   async finish(): Promise<void> {
     using limit = timeoutSignal(this.#runtime, { limitMs: FINISH_LIMIT_MS, what: 'leaving' });
     if (!this.#table.isEmpty)

@@ -7,11 +7,11 @@ export interface NotReady {
 /** What is wrong although the member is ready, by the code of its reason in `status()`. */
 export type Problems = Readonly<Record<string, string | undefined>>;
 
-/** The time that a feature has for its handover. */
+/** The time that a feature has for its data handover. */
 export interface HandoverTime {
   /** The limit of each step of the leave. */
   readonly stepMs: number;
-  /** What is left of the limit of the whole handover. At least 1. */
+  /** What is left of the limit of the whole data handover. At least 1. */
   leftMs(): number;
   /** Resolves when the message handlers that were running have ended. */
   readonly handlersDone: Promise<unknown>;

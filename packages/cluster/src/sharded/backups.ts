@@ -80,7 +80,7 @@ export class Backups {
     return new Set([...this.#orphans, ...this.#unsent.keys(), ...sent]);
   }
 
-  /** A handover has delivered all entries. */
+  /** A shard handover has delivered all entries. */
   onHandedOver(): void {
     this.#orphans.clear();
   }

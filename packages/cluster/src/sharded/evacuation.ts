@@ -4,7 +4,7 @@ import { replicasOf, viewOf } from './core/view.ts';
 import type { Handover } from './handover.ts';
 import { EVACUATION } from './protocol.ts';
 
-/** A handover has stalled if within this time it delivers nothing, or has to begin again. */
+/** A shard handover has stalled if within this time it delivers nothing, or has to begin again. */
 const STALL_MS = 1500;
 /** A successor has to answer an empty batch, and then each full one, within these times. */
 const PROBE_TIMEOUT_MS = 1000;
@@ -12,7 +12,7 @@ const BATCH_TIMEOUT_MS = 4000;
 const RETRY_MS = 200;
 
 /**
- * Saves the entries of a leaving member whose handover has stalled. That needs every member, so one that is unreachable,
+ * Saves the entries of a leaving member whose shard handover has stalled. That needs every member, so one that is unreachable,
  * slow or crashing in a loop would make all others leave with their keys. They go to the members that do answer instead.
  */
 export class Evacuation {
@@ -60,7 +60,7 @@ export class Evacuation {
       const hasRestarted = rebalance.round !== (round ?? rebalance.round);
       const isStuck = hasRestarted || this.#handover.delivered === delivered;
       if (!isStuck || rebalance.progress === 'synced') continue;
-      // Older members take no evacuation, so the handover is the only way to them.
+      // Older members take no evacuation, so the shard handover is the only way to them.
       if (this.#candidates.length > 0) return;
     }
   }

@@ -194,7 +194,7 @@ export class Handover {
   /** Takes the entries of a member that cannot wait for an agreement, and passes them on in the next one. */
   #shelter(from: string, entries: Entries): boolean {
     const { context, peers } = this.#options;
-    // A member that is leaving may have finished its own handover.
+    // A member that is leaving may have finished its own shard handover.
     if (!context.members.isOwner(context.members.id) || !peers.admits(from)) return false;
     if (entries.length === 0) return true;
     this.#merge(entries);

@@ -306,7 +306,7 @@ export class ShardedStore implements HostedStore, BatchServer {
       return REFUSED;
     const id = this.#bridge?.localId(given) ?? given;
     const isHere = (): boolean => table.peek(id, now) !== undefined;
-    // Also for a counter, however long its handover takes: counting without it would start a limit again from zero.
+    // Also for a counter, however long its shard handover takes: counting without it would start a limit again from zero.
     if (!peers.rebalance.mayServe(key, isHere, isOverdue ? from : undefined)) return REFUSED;
     const gate = this.escrow?.gate;
     const admitted =

@@ -16,7 +16,7 @@ import type { LeaveNotices } from './leave-notices.ts';
 const LINGER_MS = 250;
 /** Leaving has to fit Kubernetes' default grace period of 30 s. */
 const HANDOVER_LIMIT_MS = 20_000;
-/** The part of the handover's time that rings get to leave, and that the last member spends waiting for a replacement. */
+/** The part of the data handover's time that rings get to leave, and that the last member spends waiting for a replacement. */
 const REPLACEMENT_SHARE = 0.75;
 const REPLACEMENT_LIMIT_MS = HANDOVER_LIMIT_MS * REPLACEMENT_SHARE;
 const LOOKUP_LIMIT_MS = 2000;

@@ -46,7 +46,7 @@ export class JoinSchedule implements Joining {
   readonly #joiner: Joiner;
   readonly #firstJoin: FirstJoin;
   readonly #rejoiner: Rejoiner;
-  /** Those of `join`, which `rejoinSeeds` replace later. */
+  /** The entries of the option `join`, which `rejoinSeeds` replace later. */
   readonly #entries: readonly string[];
   readonly #joined = new Deferred<number>();
   readonly #timers: Disposable[] = [];
@@ -56,12 +56,12 @@ export class JoinSchedule implements Joining {
   #startedAt = 0;
   #progress: JoinProgress = { type: 'pending' };
   #hasMetPeer: boolean = false;
-  /** Knowing a peer is not enough: a restarted member hears of peers by gossip before it has their state. */
+  /** How many full states of peers were merged. Knowing a peer is not enough: a restarted member hears of peers by gossip before it has their state. */
   #peerStates = 0;
   #member: JoiningMember | undefined;
   #refusingSeeds: RefusingSeeds | undefined;
   #isProvenAlone: boolean = false;
-  /** Kept, or a seed that goes silent later would end readiness. */
+  /** Set once this member counts as alone. It stays set, or a seed that goes silent later would end readiness. */
   #alone: JoinState | undefined;
 
   constructor(options: JoinScheduleOptions) {
@@ -145,7 +145,7 @@ export class JoinSchedule implements Joining {
     this.#refusingSeeds?.onOtherLabel(ip);
   }
 
-  /** Whether it has found that nothing else runs at its seeds, so their refusals are no sign of a partition. */
+  /** Whether this member has found that nothing else runs at its seeds, so that refused connections are no sign of a partition. */
   get isProvenAlone(): boolean {
     return this.#isProvenAlone;
   }

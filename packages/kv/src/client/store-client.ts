@@ -39,7 +39,7 @@ export interface StoreClientOptions<T> {
   readonly availability: Availability;
   readonly behindMs?: () => number;
   readonly watchPrefixBufferSize: number;
-  /** Waits after a conflict; `minMs` 0: none. */
+  /** The backoff after a conflict. With `minMs` 0, a CAS is retried at once. */
   readonly backoff?: { readonly minMs: number; readonly maxMs: number };
   readonly casAttempts?: number;
   readonly casNoChangeWaitMs?: number;
@@ -138,7 +138,7 @@ export class StoreClient<T extends Mergeable<T>> implements KvClient<T> {
     checkOptions('watchKey', options, { signal: true }, this.#options.runtime.log);
     const { signal } = options;
     await this.#availability.started(signal);
-    // Changes that come before the last one is read count as one.
+    // With a capacity of 1, all changes that arrive while the reader is busy wake it once.
     const changes = new Mailbox<string>({ capacity: 1 });
     using _watch = this.#store.watchers.addKey(key, { changed: (key) => changes.push(key) });
     using _end = onAbort(this.#availability.closed, () => changes.close());
@@ -164,7 +164,7 @@ export class StoreClient<T extends Mergeable<T>> implements KvClient<T> {
       bufferSize,
       onSkipped: () => skipped.inc(),
     });
-    // Before the first await, or a write right after the start of the loop would be missed.
+    // Subscribe before the first await, or the watch would miss a write that directly follows its start.
     using _watch = store.watchers.addPrefix(prefix, {
       changed: (key) => {
         if (isOurs(key)) watch.changed(key);

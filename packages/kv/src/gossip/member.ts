@@ -69,11 +69,11 @@ export class KvMember {
   /** Undefined once values have stopped waiting for the join. */
   #joinWaitEndsAt: number | undefined;
   #starting: Promise<void> | undefined;
-  /** How the last peer to go went. */
+  /** Whether the most recent departure of a peer was a leave or a death. */
   #lastDeparture: 'left' | 'died' | undefined;
   /** Set by a shutdown, which may begin during a leave. */
   #budget: ShutdownBudget | undefined;
-  /** Set by {@link leaveQuickly}, which may too. */
+  /** Set by {@link leaveQuickly}, which may also begin during a leave. */
   #quickTimers: Timers | undefined;
   #leaving: Promise<MlError | undefined> | undefined;
   #closing: Promise<void> | undefined;
@@ -238,7 +238,7 @@ export class KvMember {
     return this.#closing;
   }
 
-  /** Resolves to what no peer confirmed. Never rejects. */
+  /** Resolves to an error if no peer has confirmed some of this member's writes. Never rejects. */
   leave(budget?: ShutdownBudget): Promise<MlError | undefined> {
     this.#budget ??= budget;
     if (budget && this.#leaving) void this.dependents.leave(budget.timeFor('drain'));
@@ -324,7 +324,7 @@ export class KvMember {
       }
       throwIfAborted(this.#stopping.signal, 'starting the store');
     } catch (error) {
-      // Those that it has contacted already know this member.
+      // The seeds that the start has contacted already list this member, so they must hear that it leaves.
       if (this.#leaving !== undefined) await announceLeave(this.#memberlist, this.#options);
       await this.#release({ type: 'failed', error });
       throw error;
@@ -348,12 +348,12 @@ export class KvMember {
       runtime,
       metrics: asRegisterer(metrics),
     });
-    // Beacons that a join brings would count as slow.
+    // Wait for the join: the beacons that it brings are old, and would count as slow propagation.
     await Promise.allSettled([this.joins.joined]);
     await tracker.run(this.#stopping.signal);
   }
 
-  /** Fetches what a burst has lost, from the member at its IP if there is one. Never rejects. */
+  /** Pulls the changes that this member has dropped in a burst, from the sender at `ip` if that is a member. Never rejects. */
   async #pullFrom(ip: string): Promise<void> {
     const memberlist = this.#memberlist;
     const others = memberlist?.members().filter(({ name }) => name !== this.name) ?? [];

@@ -57,7 +57,7 @@ export class Broadcasts {
     return this.#queues.local.bytes + this.#queues.gossip.bytes;
   }
 
-  /** Queues a message. It replaces older ones in the same queue that hold nothing more. */
+  /** Queues a message. It replaces each older message in the same queue whose items it all contains. */
   queue(name: QueueName, message: Message): QueueResult {
     const { maxMessageBytes, maxQueued } = this.#options;
     if (message.bytes.length > maxMessageBytes) return { type: 'tooLarge' };
@@ -102,7 +102,7 @@ class ChangeQueue extends BroadcastQueue {
     const { key, items, bytes } = message;
     const index: ItemIndex = this.#byKey.get(key) ?? new Map();
     const invalidated = invalidatedBy(message, index);
-    // Taking over a name replaces that message in place. Deleting and inserting would keep the maps rehashing.
+    // Reusing the name of an invalidated message replaces that message in place. Deleting and inserting would keep the maps rehashing.
     const queued = { name: invalidated.pop() ?? String(this.#added++), message };
     const alike = index.get(items[0]) ?? [];
     alike.push(queued);

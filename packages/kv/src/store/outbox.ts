@@ -2,7 +2,7 @@ import type { LimitedLog } from '@ml/runtime';
 import type { KvMetrics } from '../metrics.ts';
 import { Broadcasts, type Message, type QueueName } from './broadcasts.ts';
 
-/** Changes in each queue. Peers get the ones that are dropped with the next full state. */
+/** The most changes that one queue holds. Peers get any dropped change with the next full state. */
 const MAX_QUEUED = 4096;
 
 export interface OutboxOptions {
@@ -21,7 +21,7 @@ export interface OutboxOptions {
 export class Outbox {
   readonly broadcasts: Broadcasts;
   readonly #options: OutboxOptions;
-  /** Defined once this member leaves. */
+  /** The keys that were written during the leave. Undefined until the leave begins. */
   #lateKeys: Set<string> | undefined;
 
   constructor(options: OutboxOptions) {

@@ -13,15 +13,15 @@ import type { Watchers } from './watchers.ts';
 export interface Publication {
   readonly change: Change;
   readonly before: Entry | undefined;
-  /** `direct`: in a message whose sender does not count on a relay. K-83 */
+  /** How the change arrived. `direct`: its writer has sent it to every member, so it needs no relay. K-83 */
   readonly via: Via | 'direct' | 'vector' | 'cas';
 }
 
 export interface PublisherOptions extends OutboxOptions {
   readonly runtime: Pick<Runtime, 'clock' | 'log'>;
-  /** Whether a peer's change is gossiped on. Default: each is. */
+  /** Whether this member relays a peer's change. By default it relays all. */
   readonly mayRelay?: (key: string, codecId: string) => boolean;
-  /** Whether a change reaches the others without a broadcast. Default: none does. */
+  /** Whether a change reaches the others without a broadcast. By default all changes are broadcast. */
   readonly isCarried?: (publication: Publication) => boolean;
 }
 

@@ -42,7 +42,7 @@ export interface ReceivedPair {
   readonly pair: KeyValuePair;
   readonly bytes: Uint8Array;
   readonly via: Via;
-  /** Whether its sender does not count on a relay. K-83 */
+  /** Whether the sender has sent the pair to every member itself, so that nobody need relay it. K-83 */
   readonly isDirect?: boolean;
   /** IP that it came from. */
   readonly ip: string;
@@ -81,7 +81,7 @@ export interface KvStoreOptions
  * {@link receive} when a peer sends it. An accepted write is merged into the stored value, then watchers are told and the
  * change is queued for the other members.
  *
- * Every method is done when it returns, so each write is atomic.
+ * All methods are synchronous, so each write is atomic.
  */
 export class KvStore {
   readonly codecs: CodecRegistry;
@@ -260,7 +260,7 @@ export class KvStore {
     let result: ReceiveResult;
     let encoded: Uint8Array | undefined;
     let isWhole = true;
-    // A message that is new as a whole is passed on as it came. // K-51
+    // If all items of a message are new, relay its bytes instead of encoding them again. K-51
     const encode = (change: Change): Uint8Array | undefined =>
       isWhole && change.value === value && hasSameMark(change.entry, pair)
         ? new Uint8Array(bytes)
@@ -424,7 +424,7 @@ export class KvStore {
     }
   }
 
-  /** Counts the whole pair, as the peers do that have to store it. */
+  /** Checks a local write against the limits. It measures the whole pair, as the receiving peers will. */
   #admitOwn({ key, codecId, value }: Write): boolean {
     const encoded = this.codecs.encode(codecId, value);
     const pair = {

@@ -34,7 +34,7 @@ export class Announcer {
     return true;
   }
 
-  /** A member that has just joined may have copied the ring before the last changes. */
+  /** Repeats the recent changes for a member that has just joined, because its copy of the ring may predate them. */
   repeatFor(member: Member): void {
     this.#expire();
     for (const { message } of this.#recent) this.#channel.send(member, message);

@@ -5,15 +5,15 @@ const MAX_ROWS = 10_000;
 
 interface Row {
   readonly heartbeat: Heartbeat;
-  /** When it arrived, on the monotonic clock. */
+  /** When the heartbeat arrived, on the monotonic clock. */
   readonly at: number;
   /** The number of the last vector that had this heartbeat. */
   seenIn: number;
 }
 
 /**
- * The newest heartbeat of each running writer of one key. It needs no codec, so every member can forward vectors. Each content
- * of an item has a row of its own, or a high timestamp that matches no item would hide the real ones.
+ * The newest heartbeat of each running writer of one key. It needs no codec, so every member can forward vectors. Rows are keyed
+ * by id and checksum. Otherwise a heartbeat with a high timestamp and a wrong checksum would hide the item's real heartbeats.
  */
 export class HeartbeatTable {
   readonly #rows = new Map<number, Row>();
@@ -50,7 +50,7 @@ export class HeartbeatTable {
     return this.#where(({ at }) => at > time);
   }
 
-  /** Those of {@link arrivedAfter} that the vector of the last {@link merge} lacked. */
+  /** The heartbeats of {@link arrivedAfter} that the vector of the last {@link merge} lacked. */
   lackedAfter(time: number): readonly Heartbeat[] {
     return this.#where(({ at, seenIn }) => at > time && seenIn !== this.#vectors);
   }

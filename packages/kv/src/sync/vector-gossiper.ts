@@ -4,18 +4,18 @@ import type { Heartbeat, HeartbeatWriter } from '../codecs/heartbeats.ts';
 import { HeartbeatTable } from './heartbeat-table.ts';
 import { ALL_IDS, type VectorMessage } from './messages.ts';
 
-/** With a shorter delay, vectors would take more packets than broadcasts. */
+/** The *delay* is the time in which a heartbeat should reach all members. Below this one, vectors take more packets than broadcasts. */
 export const MIN_DELAY_MS = 1000;
 const MAX_DELAY_MS = 2000;
 /** Limits for how long one message can keep a gossiper running. */
 const MAX_PERIOD_MS = 600_000;
-/** After this many delays a heartbeat is no longer forwarded. An observer must send nothing old. K-65 */
+/** A heartbeat is forwarded for this many delays, and no longer, because an observer must not spread stale data. K-65 */
 const FORWARD_DELAYS = 1.5;
 /** A heartbeat is remembered for a period and this many delays, so that a late copy does not count as news. */
 const REMEMBER_DELAYS = 6;
-/** Peers in one round. */
+/** The most peers that one round contacts. */
 const MAX_FAN_OUT = 16;
-/** Items in one request. */
+/** The most items that one request asks for. */
 export const MAX_WANTED = 64;
 const REQUEST_INTERVAL_MS = 300;
 
@@ -25,18 +25,18 @@ export type Outgoing = Omit<VectorMessage, 'key' | 'from' | 'hasItems'>;
 /** What the gossiper of one key needs of its member. */
 export interface VectorContext {
   readonly runtime: Runtime;
-  /** In a random order. */
+  /** The members that exchange vectors, in a random order. */
   peers(): readonly Member[];
   send(to: Member, message: Outgoing): void;
-  /** Applies heartbeats to the stored value, and returns the ids of the items that it lacks for that. */
+  /** Applies heartbeats to the stored value, and returns the ids of the heartbeats that match no stored item. */
   raise(heartbeats: readonly Heartbeat[]): readonly number[];
   /** Called when nobody writes heartbeats any more. */
   onIdle(): void;
 }
 
 /**
- * Spreads the heartbeats of one key by push-pull gossip. In each round it sends its recent ones to the next peer, which
- * answers with those that they lack. The fan-out follows the share of peers that answer, so that one exchange succeeds in a
+ * Spreads the heartbeats of one key by push-pull gossip. In each round it sends its recent heartbeats to the next peer, which
+ * answers with any that the vector lacked. The fan-out follows the share of peers that answer, so that one exchange succeeds in a
  * round however many members have failed, and the survivors get no more work than before. K-81
  */
 export class VectorGossiper implements Disposable {
@@ -158,7 +158,7 @@ export class VectorGossiper implements Disposable {
     if (!this.#lacksItems || this.#supplier === undefined) return;
     if (this.#now < this.#requestedAt + REQUEST_INTERVAL_MS) return;
     this.#requestedAt = this.#now;
-    // Items that nobody can supply must not crowd out the others.
+    // Ask for a random sample, or items that no member has would fill every request.
     const wanted = this.#context.runtime.random.shuffle(missing).slice(0, MAX_WANTED);
     this.#send(this.#supplier, { wanted });
   }

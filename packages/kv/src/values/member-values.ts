@@ -52,7 +52,7 @@ export interface MemberValuesOptions {
   readonly stampWrite: ValuesSource['stampWrite'];
 }
 
-/** The plain values of one member: whether it knows them, and their file. */
+/** The plain values of one member: the wait for the join, and the values file. */
 export class MemberValues {
   readonly #options: MemberValuesOptions;
   readonly #saver: ValuesSaver | undefined;
@@ -100,7 +100,7 @@ export class MemberValues {
     return new ValuesView<T>(this.#source, options);
   }
 
-  /** Call it before the member gossips. @throws {ValuesFileError} */
+  /** Loads the values file. Call it before the member gossips. @throws {ValuesFileError} */
   async load(): Promise<void> {
     this.#isLoaded = (await this.#saver?.open()) ?? false;
   }
@@ -148,7 +148,7 @@ export class MemberValues {
     return call.promise;
   }
 
-  /** Ends the wait of all calls if it is over, and returns whether it is. */
+  /** Releases all waiting calls if the wait for the join is over. Returns whether it is over. */
   #release(): boolean {
     const { closed } = this.#options.lifecycle;
     if (!closed.aborted && this.#waitingFor() !== undefined) return false;

@@ -28,7 +28,7 @@ import type { ValueIndex } from './value-index.ts';
 export interface ValuesOptions<T, Input = never> {
   /** Put before each key that is given, and taken off each that is returned. Default: none. */
   readonly prefix?: string | undefined;
-  /** Types the values. One that it refuses cannot be written, and reads as absent. Default: any JSON. */
+  /** Validates and types the values. A value that the schema refuses cannot be written, and reads as absent. Default: any JSON. */
   readonly schema?:
     | ValueSchema<T>
     | (ValueSchema<T> & {
@@ -162,7 +162,7 @@ export class ValuesView<T> implements Values<T> {
     const saver = this.#saverFor('setDefault', options);
     const { lifecycle, known } = this.#source;
     throwIfAborted(options?.signal, 'writing a default');
-    // A file that is saved before the join would pass for all values at the next start.
+    // A durable write waits for the join. A file saved earlier would lack the cluster's values, but look complete at the next start.
     await (saver ? known(options?.signal) : lifecycle.started(options?.signal));
     if (this.#table().get(name) === undefined) await this.#put(name, json, 0);
     await saver?.flush(options?.signal);
@@ -179,7 +179,7 @@ export class ValuesView<T> implements Values<T> {
     const tombstone = { type: 'tombstone', updatedUnixMs: runtime.clock.unixMs() } as const;
     if (existed) await this.#change((map) => map.delete(name));
     else if (saver === undefined) deletes.add(name, tombstone);
-    // The file has no pending deletes, so a durable one needs its tombstone now.
+    // The file does not record pending deletes, so a durable delete needs its tombstone now.
     else if (item === undefined || supersedes(tombstone, item))
       await this.#change((map) => mapOf(tableOf(map).with([[name, tombstone]])));
     await saver?.flush(options?.signal);

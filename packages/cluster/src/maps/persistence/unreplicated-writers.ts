@@ -67,7 +67,7 @@ export class UnreplicatedWriters implements Position {
   /**
    * Takes note of a look.
    * @param isPeer whether a member's writes reach this one by replication
-   * @param wasAbsent whether this member was paused or declared dead, so that a handover may have passed it by
+   * @param wasAbsent whether this member was paused or declared dead, so that a map handover may have passed it by
    */
   see({ after, writers }: Saved, isPeer: (id: string) => boolean, wasAbsent: boolean): void {
     const running = new Map<string, number>();

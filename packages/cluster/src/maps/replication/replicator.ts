@@ -46,7 +46,7 @@ export interface ReplicatorOptions {
   readonly onLoaded: () => void;
 }
 
-/** Keeps the table equal to those of the other members, from the first copy to the handover. */
+/** Keeps the table equal to those of the other members, from the first copy to the map handover. */
 export class Replicator {
   readonly bridge: MapsBridge | undefined;
   readonly leases: Leases;
@@ -66,7 +66,7 @@ export class Replicator {
   #loading: Promise<void> | undefined;
   /** This member was excluded during that catch-up, which may therefore miss writes. */
   #mustReload: boolean = false;
-  /** Set once. From then on this member takes no handover, and its peers offer none. */
+  /** Set once. From then on this member takes no map handover, and its peers offer none. */
   #isLeaving: boolean = false;
 
   constructor(options: ReplicatorOptions) {

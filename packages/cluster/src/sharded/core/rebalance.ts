@@ -90,7 +90,7 @@ export class Rebalance {
     return this.#progress;
   }
 
-  /** Changes whenever a handover that is under way has to begin again. */
+  /** Changes whenever a shard handover that is under way has to begin again. */
   get round(): number {
     return this.#round;
   }
