@@ -100,12 +100,7 @@ export class Cluster {
     this.#meter = meter;
     const [forwarder] = this.#fleet.all;
     internalsOf(sim).world.names.setListed(forwarder.owner.machine, false);
-    sim.every(1000, () =>
-      forwarder.call(
-        'setBackends',
-        this.members.map(({ address }) => address),
-      ),
-    );
+    sim.every(1000, () => this.#updateBackends());
   }
 
   /** The running members, oldest first. */
@@ -140,6 +135,7 @@ export class Cluster {
   /** Stops processes. Their addresses then fall silent, as those of deleted pods do. */
   async retire(...replicas: SupervisedReplica[]): Promise<void> {
     await Promise.all(replicas.map((one) => this.sim.stop(one, { grace: '1m' })));
+    await this.#updateBackends();
     await this.sim.advance(500);
     for (const one of replicas) one.remove();
   }
@@ -154,6 +150,13 @@ export class Cluster {
   async lostValues(): Promise<number> {
     const counts = await Promise.all(this.members.map((one) => one.call<number>('countValues')));
     return this.#written - Math.min(...counts);
+  }
+
+  #updateBackends(): Promise<void> {
+    return this.#fleet.all[0].call(
+      'setBackends',
+      this.members.map(({ address }) => address),
+    );
   }
 
   get #fleet() {
