@@ -1082,7 +1082,7 @@ importers:
         specifier: workspace:^
         version: link:../dns-discovery
       '@ml/gossip':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../gossip
       '@ml/metrics':
         specifier: workspace:^

@@ -21,6 +21,16 @@ const PACKAGE_LAYERS = [
  * `.` stands for the files that are not named.
  */
 const FOLDER_LAYERS = {
+  'packages/gossip': [
+    ['.'],
+    ['wire'],
+    ['settings'],
+    ['core'],
+    ['streams'],
+    ['driver'],
+    ['join'],
+    ['member'],
+  ],
   'packages/ring': [
     ['options.ts'],
     ['model'],
@@ -149,7 +159,8 @@ describe('imports point down', () => {
   test.each(Object.entries(FOLDER_LAYERS))('the folders of %s keep their order', (name, rows) => {
     const layers = [...rows, TOP];
     const nameOf = (path: string): string => {
-      const part = partOf(path);
+      // The delegates are the core's interface to the application.
+      const part = path === 'packages/gossip/src/delegate.ts' ? 'core' : partOf(path);
       return part.endsWith('.ts') && rowOf(layers, part) < 0 ? '.' : part;
     };
     const wrong = within.filter(({ from, to }) => {

@@ -1,4 +1,5 @@
 import { MlError } from '@ml/runtime';
+import { DialError } from '@ml/transport';
 
 /** The configuration is invalid; `faults` lists every problem. Nothing was started. */
 export class GossipConfigError extends MlError<'ML_GOSSIP_CONFIG'> {
@@ -78,4 +79,9 @@ export class MetaTooLongError extends MlError<'ML_GOSSIP_META_TOO_LONG'> {
       options,
     );
   }
+}
+
+/** Whether the other side accepted the connection, and then hung up or spoke another protocol. */
+export function isCut(error: unknown): boolean {
+  return error instanceof ExchangeError || (error instanceof DialError && error.reason === 'tls');
 }

@@ -23,7 +23,7 @@ import { isSameAddress } from '../core/identity.ts';
 import type { Delegate } from '../delegate.ts';
 import { MemberlistClosedError } from '../errors.ts';
 import type { Member, MemberEvent } from '../events.ts';
-import type { Joining } from '../join/joining.ts';
+import type { Joining } from '../joining.ts';
 import type { GossipMetrics } from '../metrics.ts';
 import { type GossipConfig, wireLimitsOf } from '../settings/config.ts';
 import { Exchanges } from '../streams/exchanges.ts';

@@ -1,7 +1,7 @@
 import type { Address, PeerConnection, Transport } from '@ml/transport';
 import { PERSISTENT_PROTOCOL_MIN } from '../core/identity.ts';
 import type { Member, MemberEvent } from '../events.ts';
-import type { Joining } from '../join/joining.ts';
+import type { Joining } from '../joining.ts';
 
 /** Keeps the transport connected to the live members that support it, and tells what it hears of them. G-77 */
 export class PeerConnections {

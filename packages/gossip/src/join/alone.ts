@@ -1,7 +1,7 @@
 import { isDynamic } from '@ml/dns-discovery';
 import { type Address, formatAddress, parseAddress } from '@ml/transport';
+import type { Occupant } from '../joining.ts';
 import { FIRST_PORT, hostOf, isLoopbackHost } from './address.ts';
-import type { Occupant } from './joining.ts';
 import type { SeedView } from './seeds.ts';
 
 const MAX_DEFAULT_PORTS = 100;

@@ -1,6 +1,6 @@
 import { Deferred, type Runtime, TimeoutError } from '@ml/runtime';
 import { DialError } from '@ml/transport';
-import { ExchangeError } from '../errors.ts';
+import { isCut } from '../errors.ts';
 
 /** A seed needs up to four turns of its event loop for a join, and one more for each connection in its accept queue. */
 const ANSWER_LIMIT_MS = 30_000;
@@ -72,9 +72,4 @@ export class BusySeeds {
 /** Whether the TCP handshake succeeded, and the TLS handshake or the exchange timed out. */
 export function isUnanswered(error: unknown): boolean {
   return (error instanceof DialError ? error.cause : error) instanceof TimeoutError;
-}
-
-/** Whether the other side accepted the connection, and then hung up or spoke another protocol. */
-export function isCut(error: unknown): boolean {
-  return error instanceof ExchangeError || (error instanceof DialError && error.reason === 'tls');
 }

@@ -1,6 +1,6 @@
 import { type Address, formatAddress } from '@ml/transport';
 import type { Member } from '../events.ts';
-import type { JoinAnswer, SeedExchanges } from './joining.ts';
+import type { JoinAnswer, SeedExchanges } from '../joining.ts';
 
 /** A newcomer exchanges full states with this many members before it compares its data with further ones. */
 const FULL_STATES = 3;

@@ -1,4 +1,10 @@
 // Resolving seeds, joining and rejoining. For the other `@ml` packages: programs use `joinMemberlist`, `joinKv` or `joinCluster`.
+
+export type { JoinState } from '../joining.ts';
+export {
+  /** @deprecated Internal to the `@ml` packages. */
+  JoinSchedule,
+} from '../legacy/join-schedule.ts';
 export {
   /** @deprecated Internal to the `@ml` packages. */
   hostOf,
@@ -11,7 +17,6 @@ export {
 } from './alone.ts';
 export { ClusterJoinError, FastJoinError } from './errors.ts';
 export type { JoinFailure } from './joiner.ts';
-export type { SeedExchanges } from './joining.ts';
 export {
   /** @deprecated Internal to the `@ml` packages. */
   catchUp,
@@ -22,13 +27,8 @@ export {
   /** @deprecated Internal to the `@ml` packages. */
   REJOIN_INTERVAL_MS,
 } from './rejoiner.ts';
-export {
-  /** @deprecated Internal to the `@ml` packages. */
-  JoinSchedule,
-} from './schedule.ts';
 export { Seeds, type SeedView, seedLookups } from './seeds.ts';
 export {
-  type JoinState,
   /** @deprecated Internal to the `@ml` packages. */
   SEARCH_LIMIT_MS,
 } from './state.ts';

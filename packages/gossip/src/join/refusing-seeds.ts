@@ -1,11 +1,11 @@
 import { BoundedMap, sleep, timeoutSignal } from '@ml/runtime';
 import { type Address, formatAddress, parseAddress } from '@ml/transport';
 import { WireError } from '@ml/wire';
-import { JoinError } from '../errors.ts';
+import { isCut, JoinError } from '../errors.ts';
+import type { JoiningMember } from '../joining.ts';
 import { hostOf, isLoopbackHost } from './address.ts';
-import { isCut, isUnanswered } from './busy-seeds.ts';
+import { isUnanswered } from './busy-seeds.ts';
 import { type JoinerOptions, SLOW_SEED_MS } from './joiner.ts';
-import type { JoiningMember } from './joining.ts';
 import { staggered } from './staggered.ts';
 
 /** Time between two checks of a seed that has refused this member. */

@@ -1,10 +1,17 @@
 import { abortReason, Deferred, onAbort, sleep } from '@ml/runtime';
 import { type Address, formatAddress } from '@ml/transport';
+import type {
+  JoinAnswer,
+  Joining,
+  JoiningMember,
+  JoinState,
+  Occupant,
+  SeedExchanges,
+} from '../joining.ts';
 import { isAlone, isDefaultPort } from './alone.ts';
 import { FastJoinError } from './errors.ts';
 import { FirstJoin, type FirstJoinOptions } from './first-join.ts';
 import { Joiner, type JoinFailure, SLOW_SEED_MS } from './joiner.ts';
-import type { JoinAnswer, Joining, JoiningMember, Occupant, SeedExchanges } from './joining.ts';
 import { RefusingSeeds } from './refusing-seeds.ts';
 import { Rejoiner, type RejoinOptions } from './rejoiner.ts';
 import { REDIAL_MS } from './sole-seed.ts';
@@ -12,7 +19,6 @@ import {
   FIRST_MEMBER_GRACE_MS,
   type JoinFacts,
   type JoinProgress,
-  type JoinState,
   joinStateOf,
   SEARCH_LIMIT_MS,
   strictWaitOf,

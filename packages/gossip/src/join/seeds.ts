@@ -76,8 +76,6 @@ export class Seeds {
   readonly #hostFailures = new BoundedMap<string, string | undefined>(MAX_HOSTS);
   /** The entries and host names that a search domain has denied, in a lookup that then failed. */
   readonly #denied = new BoundedMap<string, true>(MAX_HOSTS);
-  /** The host names for which DNS's last answer had no address. */
-  readonly #absentHosts = new BoundedMap<string, true>(MAX_HOSTS);
   /** Whether one {@link resolve} has had an answer for all entries. */
   #hasResolved: boolean = false;
 
@@ -126,12 +124,6 @@ export class Seeds {
     return this.#denied.size > 0 && [...hosts, ...specs].every((name) => this.#denied.has(name));
   }
 
-  /** Whether DNS has given no address for any join entry, so that there is no seed to dial. */
-  get hasNoAddress(): boolean {
-    const seeds = this.#resolution?.addresses ?? this.#entries;
-    return seeds.every((seed) => this.#absentHosts.has(hostOf(seed)));
-  }
-
   /** Resolves a host name, and keeps the outcome for {@link lookupFailure}. Joins must use it too. */
   readonly resolveHost: ResolveHost = async (host, wait) => {
     const failures = this.#hostFailures;
@@ -139,14 +131,9 @@ export class Seeds {
     try {
       const ips = await this.#options.resolveHost(host, wait);
       failures.set(host, undefined);
-      if (ips.length === 0) this.#absentHosts.set(host, true);
-      else this.#absentHosts.delete(host);
       return ips;
     } catch (error) {
-      if (isPartial(error)) {
-        this.#denied.set(host, true);
-        this.#absentHosts.set(host, true);
-      }
+      if (isPartial(error)) this.#denied.set(host, true);
       if (failures.get(host))
         failures.set(host, `cannot look up ${JSON.stringify(host)}: ${errorMessage(error)}`);
       throw error;
@@ -224,6 +211,37 @@ export class Seeds {
       if (address === undefined) throw new JoinAddressError(seed, `${ip} is not an IP address`);
       return formatAddress(address);
     });
+  }
+}
+
+/** Seeds that also remember which host names have no address. The public class lacks this, because only the store needs it. */
+export class StoreSeeds extends Seeds {
+  /** The host names for which DNS's last answer had no address. */
+  readonly #absentHosts = new BoundedMap<string, true>(MAX_HOSTS);
+
+  constructor(options: SeedsOptions) {
+    super({
+      ...options,
+      resolveHost: (host, wait) => this.#record(host, options.resolveHost(host, wait)),
+    });
+  }
+
+  /** Whether DNS has given no address for any join entry, so that there is no seed to dial. */
+  get hasNoAddress(): boolean {
+    const seeds = this.resolution?.addresses ?? this.entries;
+    return seeds.every((seed) => this.#absentHosts.has(hostOf(seed)));
+  }
+
+  async #record(host: string, lookup: Promise<readonly string[]>): Promise<readonly string[]> {
+    try {
+      const ips = await lookup;
+      if (ips.length === 0) this.#absentHosts.set(host, true);
+      else this.#absentHosts.delete(host);
+      return ips;
+    } catch (error) {
+      if (isPartial(error)) this.#absentHosts.set(host, true);
+      throw error;
+    }
   }
 }
 

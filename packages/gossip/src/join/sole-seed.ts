@@ -1,9 +1,8 @@
 import { BoundedMap, type Random, sleep } from '@ml/runtime';
 import { DialError, formatAddress } from '@ml/transport';
-import { JoinError } from '../errors.ts';
+import { isCut, JoinError } from '../errors.ts';
 import type { Member } from '../events.ts';
 import { hostOf, isLoopbackHost } from './address.ts';
-import { isCut } from './busy-seeds.ts';
 import type { JoinerOptions } from './joiner.ts';
 
 export const REDIAL_MS = 1000;

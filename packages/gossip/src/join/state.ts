@@ -1,37 +1,9 @@
 import type { Resolution } from '@ml/dns-discovery';
 import { errorMessage } from '@ml/runtime';
 import { parseIp } from '@ml/transport';
+import type { JoinState } from '../joining.ts';
 import { hostOf, isLoopbackHost } from './address.ts';
 import type { JoinFailure } from './joiner.ts';
-
-/** Whether a member has found its cluster. `reason` is a sentence for people. */
-export type JoinState =
-  /** It has exchanged states with another member. That holds even after all others have gone. */
-  | { readonly type: 'joined' }
-  /** It is the first of its cluster: it has no seeds, or they lead to no other member. */
-  | { readonly type: 'alone'; readonly reason: string }
-  /** There may be a cluster whose state it lacks. */
-  | {
-      readonly type: 'unknown';
-      /**
-       * - `unreachable`: no other member can connect to this one.
-       * - `busySeed`: a process accepts connections at a seed, but has not answered, or is a member with another secret or label.
-       * - `dnsFailure`: the name of a seed has had no answer yet, not even "no such name".
-       * - `noAddress`: DNS says that the seeds have no address.
-       * - `noAnswer`: the seeds refuse connections or are silent.
-       * - `onlyItself`: only this member has answered, and it still waits for others that start with it.
-       */
-      readonly cause:
-        | 'unreachable'
-        | 'busySeed'
-        | 'dnsFailure'
-        | 'noAddress'
-        | 'noAnswer'
-        | 'onlyItself';
-      readonly reason: string;
-      /** Set if the cause is a seed with another secret or label. */
-      readonly isRefused?: true;
-    };
 
 /** The result of the join at startup, so far. */
 export type JoinProgress =

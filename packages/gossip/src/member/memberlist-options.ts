@@ -4,7 +4,7 @@ import type { Transport } from '@ml/transport';
 import type { DelegateOptions } from '../delegate.ts';
 import type { MemberEvent } from '../events.ts';
 import type { ResolveHost } from '../join/join-addresses.ts';
-import type { Joining } from '../join/joining.ts';
+import type { Joining } from '../joining.ts';
 import type { GossipConfig } from '../settings/config.ts';
 import type { Keyring } from '../wire/encryption.ts';
 import type { MemberPool } from './member-pool.ts';

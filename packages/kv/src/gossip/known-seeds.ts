@@ -1,5 +1,5 @@
 import type { Member } from '@ml/gossip';
-import type { SeedExchanges } from '@ml/gossip/join';
+import type { SeedExchanges } from '@ml/gossip/internal';
 import { BoundedMap } from '@ml/runtime';
 import type { KeyValuePair } from '../codecs/key-value-pair.ts';
 import { MAX_KEY_BYTES } from '../store/key.ts';

@@ -1,5 +1,6 @@
 import { createMemberlist, type Memberlist, uniqueName } from '@ml/gossip';
-import { type JoinFailure, JoinSchedule, Seeds } from '@ml/gossip/join';
+import { JoinSchedule, StoreSeeds } from '@ml/gossip/internal';
+import type { JoinFailure } from '@ml/gossip/join';
 import { asRegisterer, noMetrics } from '@ml/metrics';
 import {
   callHandler,
@@ -50,7 +51,7 @@ export class KvMember {
   readonly name: string;
   readonly runtime: Runtime;
   readonly journal: Journal = new Journal();
-  readonly seeds: Seeds;
+  readonly seeds: StoreSeeds;
   readonly #options: AllKvOptions;
   readonly lifecycle: Lifecycle = new Lifecycle();
   readonly #metrics: KvMetrics;
@@ -136,7 +137,7 @@ export class KvMember {
       saveFailures: this.#metrics.valuesSaveFailures,
       stampWrite: this.sync.tasks.stampWrite,
     });
-    this.seeds = new Seeds({ ...options, entries: options.join, defaultPort });
+    this.seeds = new StoreSeeds({ ...options, entries: options.join, defaultPort });
     this.joins = new JoinSchedule({
       ...options,
       seeds: this.seeds,

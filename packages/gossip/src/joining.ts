@@ -1,6 +1,34 @@
 import type { Address, Transport } from '@ml/transport';
-import type { Member } from '../events.ts';
-import type { JoinState } from './state.ts';
+import type { Member } from './events.ts';
+
+/** Whether a member has found its cluster. `reason` is a sentence for people. */
+export type JoinState =
+  /** It has exchanged states with another member. That holds even after all others have gone. */
+  | { readonly type: 'joined' }
+  /** It is the first of its cluster: it has no seeds, or they lead to no other member. */
+  | { readonly type: 'alone'; readonly reason: string }
+  /** There may be a cluster whose state it lacks. */
+  | {
+      readonly type: 'unknown';
+      /**
+       * - `unreachable`: no other member can connect to this one.
+       * - `busySeed`: a process accepts connections at a seed, but has not answered, or is a member with another secret or label.
+       * - `dnsFailure`: the name of a seed has had no answer yet, not even "no such name".
+       * - `noAddress`: DNS says that the seeds have no address.
+       * - `noAnswer`: the seeds refuse connections or are silent.
+       * - `onlyItself`: only this member has answered, and it still waits for others that start with it.
+       */
+      readonly cause:
+        | 'unreachable'
+        | 'busySeed'
+        | 'dnsFailure'
+        | 'noAddress'
+        | 'noAnswer'
+        | 'onlyItself';
+      readonly reason: string;
+      /** Set if the cause is a seed with another secret or label. */
+      readonly isRefused?: true;
+    };
 
 /** Who is at an address. `foreign`: a program that hangs up, such as a member of another cluster. */
 export type Occupant = 'self' | 'member' | 'foreign' | 'refused' | 'silent';

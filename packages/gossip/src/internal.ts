@@ -1,0 +1,4 @@
+/** For the other `@ml` packages of the same version. It can change in any release. */
+export { JoinSchedule } from './join/schedule.ts';
+export { StoreSeeds } from './join/seeds.ts';
+export type { SeedExchanges } from './joining.ts';
