@@ -7,7 +7,8 @@ import { decodeKeyValuePair, type KeyValuePair } from '../codecs/key-value-pair.
 import type { RejectReason, Via } from '../metrics.ts';
 import { MAX_KEY_BYTES } from '../store/key.ts';
 import { OpaquePairs } from '../store/opaque-pairs.ts';
-import type { KvStore, ReceivedPair } from '../store/store.ts';
+import type { ReceivedPair } from '../store/receiver.ts';
+import type { KvStore } from '../store/store.ts';
 import { DIRECT_PAIR_FIELD, decodeDirectPair, isSyncMessage } from '../sync/messages.ts';
 import { KnownSeeds } from './known-seeds.ts';
 import { type LateCodecs, RING_CODEC_ID } from './late-codecs.ts';

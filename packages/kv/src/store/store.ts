@@ -1,63 +1,42 @@
 import { MlError, type Runtime, synchronous } from '@ml/runtime';
 import type { Codec, OnSkipped } from '../codecs/codec.ts';
-import { counterCodec } from '../codecs/counter.ts';
 import { joinPairs } from '../codecs/full-state.ts';
 import type { Heartbeat } from '../codecs/heartbeats.ts';
-import {
-  decodeKeyValuePair,
-  encodeKeyValuePair,
-  type KeyValuePair,
-} from '../codecs/key-value-pair.ts';
 import type { AnyMergeable, Mergeable } from '../codecs/mergeable.ts';
 import { CodecRegistry } from '../codecs/registry.ts';
 import { CasMergeError, CodecMismatchError, KeyDeletedError, StoreFullError } from '../errors.ts';
-import type { Via } from '../metrics.ts';
+import { Admission } from './admission.ts';
 import type { Broadcasts } from './broadcasts.ts';
-import { type BudgetLimits, Budgets, type Source, type ValueKind } from './budgets.ts';
+import { type BudgetLimits, Budgets } from './budgets.ts';
 import {
   type Change,
   Entries,
   type EntriesOptions,
   type Entry,
-  type Write,
   type WriteResult,
 } from './entries.ts';
 import { FillWarning } from './fill-warning.ts';
 import { History } from './history.ts';
 import { Outbox } from './outbox.ts';
 import { Publisher, type PublisherOptions } from './publisher.ts';
+import {
+  type ReceivedPair,
+  type ReceiveResult,
+  Receiver,
+  type ReceiverOptions,
+} from './receiver.ts';
 import { StateCache } from './state-cache.ts';
 import { TombstoneMetrics } from './tombstone-metrics.ts';
 import { refuseAsyncUpdate } from './update.ts';
 import { Watchers } from './watchers.ts';
 
-/** About what a process adds to a counter with its first change. */
-const COUNTER_SHARE_BYTES = 56;
-
 /** `skipped`: there was nothing to write. After `conflict` and `unchanged` nothing was stored either. */
 export type CasResult = 'stored' | 'skipped' | 'conflict' | 'unchanged';
-
-/** A message of a peer: one pair, as its bytes and decoded. */
-export interface ReceivedPair {
-  readonly pair: KeyValuePair;
-  readonly bytes: Uint8Array;
-  readonly via: Via;
-  /** Whether the sender has sent the pair to every member itself, so that nobody need relay it. K-83 */
-  readonly isDirect?: boolean;
-  /** IP that it came from. */
-  readonly ip: string;
-}
-
-export type ReceiveResult =
-  | WriteResult
-  /** The codec cannot read the value. */
-  | { readonly type: 'badValue'; readonly error: unknown }
-  /** The value cannot be merged with the stored one. */
-  | { readonly type: 'mergeFailed'; readonly error: unknown };
 
 export interface KvStoreOptions
   extends BudgetLimits,
     PublisherOptions,
+    ReceiverOptions,
     Pick<EntriesOptions, 'keepTombstonesFrom'> {
   readonly runtime: Pick<Runtime, 'clock' | 'log' | 'random'>;
   readonly codecs: readonly Codec<AnyMergeable>[];
@@ -70,10 +49,6 @@ export interface KvStoreOptions
   readonly isWithheld?: (key: string, entry: Entry) => boolean;
   /** Called when a program has only removed items of a key that it never wrote. `resend` gossips that change again. */
   readonly onRemoval?: (key: string, codecId: string, resend: () => void) => void;
-  /** Called with each decoded value of a peer, before it is merged. */
-  readonly onReceived?: (key: string, value: AnyMergeable) => void;
-  /** Called when a key was deleted: by a program on this member, or by another member. */
-  readonly onDeleted: (key: string, isOwn: boolean) => void;
 }
 
 /**
@@ -94,6 +69,8 @@ export class KvStore {
   readonly #budgets: Budgets;
   readonly #fillWarning: FillWarning;
   readonly #publisher: Publisher;
+  readonly #admission: Admission;
+  readonly #receiver: Receiver;
   readonly #written = new Set<string>();
   readonly #tombstones: TombstoneMetrics;
   readonly #lastState = new StateCache();
@@ -123,6 +100,16 @@ export class KvStore {
       now: () => options.runtime.clock.now(),
       onTombstones: (key, left, removed) => this.#tombstones.count(key, left, removed),
       onExpiredDeletion: (key) => this.watchers.changed(key),
+    });
+    this.#admission = new Admission(this.#budgets, this.codecs, this.#publisher);
+    this.#receiver = new Receiver(options, {
+      codecs: this.codecs,
+      history: this.history,
+      entries: this.#entries,
+      admission: this.#admission,
+      publisher: this.#publisher,
+      fillWarning: this.#fillWarning,
+      lastState: this.#lastState,
     });
   }
 
@@ -192,8 +179,7 @@ export class KvStore {
     if (next === undefined || next === current) return 'skipped';
     refuseAsyncUpdate(key, next);
     this.#refuseDeleted(key);
-    const addsShare = codec.id === counterCodec.id && !this.#written.has(key);
-    if (addsShare && !this.#budgets.fitsBesideReserve(key, COUNTER_SHARE_BYTES))
+    if (!(this.#written.has(key) || this.#admission.admitsNewWriter(key, codec.id)))
       throw new StoreFullError(key, this.#options, codec.id);
     let result: WriteResult;
     let encoded: Uint8Array | undefined;
@@ -205,10 +191,10 @@ export class KvStore {
       result = this.#entries.write(write, version, this.#now(), {
         check: (change) => synchronous(stored.check?.(change), "the codec's check()"),
         // The first value is not merged with anything: only encoding shows whether it is of the right type.
-        admit: () => this.#admitOwn(write),
+        admit: () => this.#admission.admitOwn(write),
         admitChange: (change) => {
           encoded = this.encode(key, change.entry, change.value);
-          return this.#admitChange(change, encoded, undefined);
+          return this.#admission.admitChange(change, encoded, undefined);
         },
       });
     } catch (error) {
@@ -250,54 +236,9 @@ export class KvStore {
     this.#publisher.broadcast('gossip', result.change);
   }
 
-  /** Merges a pair that a peer sent. Never throws. `onSkipped` is told about items that cannot be used. */
+  /** As {@link Receiver.receive}. */
   receive(received: ReceivedPair, onSkipped?: OnSkipped): ReceiveResult {
-    const { pair, bytes } = received;
-    const stored = this.#entries.get(pair.key);
-    if (!this.history.enabled && this.#lastState.matches(stored, bytes))
-      return { type: 'unchanged' };
-    let value: AnyMergeable | undefined;
-    let result: ReceiveResult;
-    let encoded: Uint8Array | undefined;
-    let isWhole = true;
-    // If all items of a message are new, relay its bytes instead of encoding them again. K-51
-    const encode = (change: Change): Uint8Array | undefined =>
-      isWhole && change.value === value && hasSameMark(change.entry, pair)
-        ? new Uint8Array(bytes)
-        : this.encode(pair.key, change.entry, change.value);
-    const skip: OnSkipped = (items, problem) => {
-      isWhole = false;
-      onSkipped?.(items, problem);
-    };
-    try {
-      const known = stored?.codecId === pair.codec ? stored.value : undefined;
-      value = this.codecs.decode(pair, known, skip);
-      this.#options.onReceived?.(pair.key, value);
-      result = this.#entries.write(writeOf(pair, value), 0, this.#now(), {
-        check: () => {},
-        admit: () =>
-          this.#budgets.admit(pair.key, bytes.length, received, this.#kindOf(pair.codec)),
-        admitChange: (change) => {
-          encoded = encode(change);
-          const isAdmitted = this.#admitChange(change, encoded, received);
-          if (!isAdmitted) encoded = undefined;
-          return isAdmitted;
-        },
-      });
-    } catch (error) {
-      result = { type: value === undefined ? 'badValue' : 'mergeFailed', error };
-    }
-    this.#rememberReceived(received, result);
-    if (result.type === 'changed') {
-      const { change } = result;
-      if (change.entry.deleted && stored?.deleted === false) {
-        this.#options.onDeleted(pair.key, false);
-      }
-      const via = received.isDirect ? 'direct' : received.via;
-      this.#publisher.publish(change, stored, via, encoded ?? encode(change));
-      this.#fillWarning.check();
-    }
-    return result;
+    return this.#receiver.receive(received, onSkipped);
   }
 
   /**
@@ -335,7 +276,7 @@ export class KvStore {
     const write = { key, value, codecId, deleted: false, updateUnixMs: undefined };
     const { type } = this.#entries.write(write, 0, this.#now(), {
       check: () => {},
-      admit: () => this.#admitOwn(write),
+      admit: () => this.#admission.admitOwn(write),
       admitChange: () => true,
     });
     this.watchers.changed(key);
@@ -424,30 +365,6 @@ export class KvStore {
     }
   }
 
-  /** Checks a local write against the limits. It measures the whole pair, as the receiving peers will. */
-  #admitOwn({ key, codecId, value }: Write): boolean {
-    const encoded = this.codecs.encode(codecId, value);
-    const pair = {
-      key,
-      value: encoded,
-      codec: codecId,
-      deleted: false,
-      updateTimeMillis: undefined,
-    };
-    const bytes = encodeKeyValuePair(pair).length;
-    return this.#budgets.admit(key, bytes, undefined, this.#kindOf(codecId));
-  }
-
-  #kindOf(codecId: string): ValueKind {
-    if (codecId === counterCodec.id) return 'counter';
-    return this.codecs.get(codecId).heartbeats === undefined ? 'other' : 'ring';
-  }
-
-  #admitChange({ key, entry }: Change, encoded: Uint8Array | undefined, from: Source): boolean {
-    const measure = (): number | undefined => this.encode(key, entry)?.length;
-    return this.#budgets.admitChange(key, encoded?.length ?? 0, from, measure);
-  }
-
   /** @throws {KeyDeletedError} when a deletion of the key would also hit what is written now */
   #refuseDeleted(key: string): void {
     const from = this.#entries.writableFrom(key);
@@ -458,40 +375,13 @@ export class KvStore {
     this.purge();
   }
 
-  #rememberReceived({ bytes, via }: ReceivedPair, result: ReceiveResult): void {
-    if (!this.history.enabled) return;
-    // A copy, because the bytes can be a small part of a large packet.
-    const pair = decodeKeyValuePair(new Uint8Array(bytes));
-    const entry = via === 'gossip' ? this.#entries.get(pair.key) : undefined;
-    const mark = entry && { deleted: entry.deleted, updateTimeMillis: entry.updateUnixMs };
-    const change = result.type === 'changed' ? result.change : undefined;
-    this.history.add('received', {
-      unixMs: this.#now(),
-      sizeBytes: bytes.length,
-      pair: { ...pair, ...mark },
-      version: change?.entry.version ?? 0,
-      changes: change?.items ?? [],
-    });
-  }
-
   #now(): number {
     return this.#options.runtime.clock.unixMs();
   }
 }
 
-function writeOf(
-  { key, codec, deleted, updateTimeMillis }: KeyValuePair,
-  value: AnyMergeable,
-): Write {
-  return { key, value, codecId: codec, deleted, updateUnixMs: updateTimeMillis };
-}
-
 function hasLiveItems(value: AnyMergeable): boolean {
   return value.removeTombstones(undefined).value.mergeContent().length > 0;
-}
-
-function hasSameMark(entry: Entry, pair: KeyValuePair): boolean {
-  return entry.deleted === pair.deleted && entry.updateUnixMs === pair.updateTimeMillis;
 }
 
 /** Values are stored with the id of their codec, so the id tells the type. */

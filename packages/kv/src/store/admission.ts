@@ -1,0 +1,50 @@
+import { counterCodec } from '../codecs/counter.ts';
+import { encodeKeyValuePair, type KeyValuePair } from '../codecs/key-value-pair.ts';
+import type { CodecRegistry } from '../codecs/registry.ts';
+import type { Budgets, Source, ValueKind } from './budgets.ts';
+import type { Change, Write } from './entries.ts';
+import type { Publisher } from './publisher.ts';
+
+/** About what a process adds to a counter with its first change. */
+const COUNTER_SHARE_BYTES = 56;
+
+/** Finds the size and the kind of each write, and asks the store's budgets whether there is room for it. */
+export class Admission {
+  readonly #budgets: Budgets;
+  readonly #codecs: CodecRegistry;
+  readonly #publisher: Publisher;
+
+  constructor(budgets: Budgets, codecs: CodecRegistry, publisher: Publisher) {
+    this.#budgets = budgets;
+    this.#codecs = codecs;
+    this.#publisher = publisher;
+  }
+
+  /** Whether this process may write a key for the first time. A counter then grows for good. */
+  admitsNewWriter(key: string, codecId: string): boolean {
+    return codecId !== counterCodec.id || this.#budgets.fitsBesideReserve(key, COUNTER_SHARE_BYTES);
+  }
+
+  /** As {@link Budgets.admit}. */
+  admit({ key, codec }: KeyValuePair, bytes: number, from: Source): boolean {
+    return this.#budgets.admit(key, bytes, from, this.#kindOf(codec));
+  }
+
+  /** Checks a local write of a new key. It measures the whole pair, as the receiving peers will. */
+  admitOwn({ key, codecId: codec, value }: Write): boolean {
+    const encoded = this.#codecs.encode(codec, value);
+    const pair = { key, value: encoded, codec, deleted: false, updateTimeMillis: undefined };
+    return this.admit(pair, encodeKeyValuePair(pair).length, undefined);
+  }
+
+  /** As {@link Budgets.admitChange}. */
+  admitChange({ key, entry }: Change, encoded: Uint8Array | undefined, from: Source): boolean {
+    const measure = (): number | undefined => this.#publisher.encode(key, entry)?.length;
+    return this.#budgets.admitChange(key, encoded?.length ?? 0, from, measure);
+  }
+
+  #kindOf(codecId: string): ValueKind {
+    if (codecId === counterCodec.id) return 'counter';
+    return this.#codecs.get(codecId).heartbeats === undefined ? 'other' : 'ring';
+  }
+}
