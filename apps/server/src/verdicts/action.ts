@@ -245,7 +245,8 @@ function issueAction(situation: Situation): Action | undefined {
     stopped.flatMap(({ ids }) => ids),
     true,
   );
-  const [latest] = stops;
+  // A crash needs attention even if a scale-down or rollout has stopped another pod since.
+  const latest = stops.find(({ isGraceful }) => !isGraceful) ?? stops[0];
   const newer = issues.find(
     ({ kind, since }) => ['stuck', 'suspected'].includes(kind) && since > (latest?.unixMs ?? 0),
   );

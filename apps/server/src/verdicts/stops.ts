@@ -40,11 +40,13 @@ export function presentStops(
   return [...together.sort((a, b) => ids.indexOf(a.id) - ids.indexOf(b.id)), ...earlier];
 }
 
-/** Whether a pod has recently crashed twice, or ended three times. Each of its processes is a member of its own. */
+/** Whether a pod has recently crashed twice, or ended three times at one IP. Each of its processes is a member of its own. */
 export function isInCrashLoop({ everyone, observed }: ClusterSnapshot, id: string): boolean {
-  const ended = everyone
-    .filter((one) => podOf(one) === id)
-    .sort(currentLast)
+  const processes = everyone.filter((one) => podOf(one) === id).sort(currentLast);
+  const host = processes.at(-1)?.member.address.host;
+  const ended = processes
+    // A restarted container keeps its IP. A rollout replaces the pod, which then has a new IP and no previous log.
+    .filter(({ state, member }) => state !== 'left' || member.address.host === host)
     .filter(
       (one, at, all) => at < all.length - 1 || !isRunning(one) || one.probe?.answer === REFUSED,
     )

@@ -79,6 +79,27 @@ test.each([
   },
 );
 
+test('a scale-down does not hide an earlier crash', async () => {
+  await using cluster = await singles(4, 3);
+  cluster.crash('pyroscope-1');
+  await cluster.runFor(15_000);
+  await cluster.stop('pyroscope-3', { unregisters: true });
+  await cluster.runFor(8000);
+  expect((await cluster.view()).action.ids).toEqual(['pyroscope-1']);
+});
+
+test('a crash after two rollouts is no crash loop', async () => {
+  await using cluster = await singles(2);
+  for (let rollout = 0; rollout < 2; rollout++) {
+    await cluster.stop('pyroscope-1', { unregisters: true });
+    await cluster.start([{ id: 'pyroscope-1' }], ALL);
+    await cluster.runFor(30_000);
+  }
+  cluster.crash('pyroscope-1');
+  await cluster.runFor(15_000);
+  expect((await cluster.view()).action.command).toBe('kubectl describe pod pyroscope-1');
+});
+
 test('after a scale-down, forgetting comes second, and its commands leave nothing to do', async () => {
   await using cluster = await singles(3);
   await cluster.stop('pyroscope-2', { unregisters: true });
