@@ -160,3 +160,12 @@ test('decoding leaves out the tombstones that are known', () => {
   const received = { same: { t: 1, d: true }, older: { t: 2, d: true }, live: { t: 2, d: true } };
   expect(decode(received, known).mergeContent().toSorted()).toEqual(['live', 'older']);
 });
+
+test('a newcomer gets the values of a seed that has the same name', async () => {
+  const cluster = new TestCluster();
+  const config = { nodeName: 'twin', randomizeNodeName: false };
+  const seed = await cluster.start({ config });
+  await put(cluster, seed, 'key', 'name', 1);
+  const newcomer = await cluster.start({ config, more: { join: [seed.ip] } });
+  expect(seen(newcomer, 'key', 'name')).toBe(1);
+});
