@@ -65,16 +65,18 @@ export function looksEncrypted(packet: Uint8Array, { label }: LabelCheck): boole
   );
 }
 
-/** Encrypts one encoded message of a stream. */
+/** Encrypts one encoded message of a stream. @throws WireError if its receiver would drop it for its size */
 export function sealStreamMessage(
   message: Uint8Array,
   label: string,
   keyring: Keyring | undefined,
 ): Uint8Array {
   if (!keyring?.encrypts) return message;
+  const size = message.length + ENCRYPTION_OVERHEAD_BYTES;
+  checkFrameSize(size);
   const header = new Uint8Array(STREAM_HEADER_BYTES);
   header[0] = MESSAGE_CODE.encrypt;
-  new DataView(header.buffer).setUint32(1, message.length + ENCRYPTION_OVERHEAD_BYTES);
+  new DataView(header.buffer).setUint32(1, size);
   const aad = concatBytes([header, labelOf(labelHeader(label))]);
   return concatBytes([header, VERSION, ...keyring.seal(message, aad)]);
 }
@@ -96,10 +98,7 @@ export function openStreamMessage(
   }
   if (bytes.length < STREAM_HEADER_BYTES) return undefined;
   const size = new DataView(bytes.buffer, bytes.byteOffset).getUint32(1);
-  if (size > MAX_STREAM_FRAME_BYTES) {
-    const text = `stream: an encrypted message has ${size} bytes, the limit is ${MAX_STREAM_FRAME_BYTES}`;
-    throw new WireError('too_large', text);
-  }
+  checkFrameSize(size);
   const end = STREAM_HEADER_BYTES + size;
   if (bytes.length < end) return undefined;
   const aad = concatBytes([bytes.subarray(0, STREAM_HEADER_BYTES), label]);
@@ -131,4 +130,10 @@ function withoutPadding(padded: Uint8Array): Uint8Array | undefined {
   if (count < 1 || count > BLOCK_BYTES || padded.length % BLOCK_BYTES !== 0) return undefined;
   const isValid = padded.subarray(-count).every((byte) => byte === count);
   return isValid ? padded.subarray(0, -count) : undefined;
+}
+
+function checkFrameSize(size: number): void {
+  if (size <= MAX_STREAM_FRAME_BYTES) return;
+  const text = `stream: an encrypted message has ${size} bytes, the limit is ${MAX_STREAM_FRAME_BYTES}`;
+  throw new WireError('too_large', text);
 }

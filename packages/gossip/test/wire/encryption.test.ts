@@ -85,6 +85,12 @@ describe('a keyring', () => {
     expect(new Set(nonces.map(toHex)).size).toBe(1000);
   });
 
+  test('seals no frame that its receiver would refuse', () => {
+    const seal = (length) => sealStreamMessage(new Uint8Array(length), '', createKeyring(key));
+    expect(seal(20 * 2 ** 20 - 29).length).toBe(20 * 2 ** 20 + 5);
+    expect(() => seal(20 * 2 ** 20 - 28)).toThrow('the limit is 20971520');
+  });
+
   test('refuses a frame of over 20 MiB from its header', () => {
     const { error } = read(Uint8Array.of(10, 1, 64, 0, 1), check, createKeyring(key));
     expect(error.reason).toBe('too_large');
