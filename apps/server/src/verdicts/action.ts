@@ -260,7 +260,11 @@ function issueAction(situation: Situation): Action | undefined {
 
 function adviceOn(situation: Situation, issue: Issue): Action {
   const { kind, ids } = issue;
-  const text = `${ids.length > 0 ? `${named(ids)}: ` : ''}${issueAdvice(issue)}`;
+  // The advice on a missing instance also covers a scale-down, which an action has as its second step.
+  const text =
+    kind === 'missing' && holdsData(situation.snapshot)
+      ? `Find out what keeps ${named(ids)} from returning, and restart nothing else meanwhile.`
+      : `${ids.length > 0 ? `${named(ids)}: ` : ''}${issueAdvice(issue)}`;
   if (kind === 'stuck') return podAction(situation, text, 'log', ids);
   return STOPPED.includes(kind) ? podAction(situation, text, 'stop', ids) : { text, ids };
 }
