@@ -1,5 +1,6 @@
 // `task-worker.mjs NAME SEED...` prints its address. A name that starts with `web` makes it three stores that only share values.
 // Any other makes it a worker, whose tasks count from their checkpoints, and print each number and each abort.
+import assert from 'node:assert';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { joinKv } from '@ml/kv/node';
 import { joinRing } from '@ml/ring';
@@ -13,7 +14,9 @@ const [kv] = stores;
 process.once('SIGTERM', () => Promise.all(stores.map((one) => one.shutdown())));
 
 const ring = isWeb ? undefined : await joinRing({ kv, name: 'workers' });
-await kv.values().set(`started/${name}`, true);
+// Each name ends in the number of the start, and the first process writes what all later ones must read.
+if (name.endsWith('-0')) await kv.values().set('setting', true);
+for (const one of stores) assert(await one.values().get('setting'), `${name} lacks a value`);
 console.log(JSON.stringify(kv.identity.addr));
 ring?.runPerKey(KEYS, count, { handover: { checkpointPrefix: 'offsets/' } });
 

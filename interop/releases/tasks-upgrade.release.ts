@@ -73,8 +73,9 @@ test.for(deployedSince('884512c3'))(
       for (const role of ['web-a', 'console']) await deploy(role, version);
       await sleep(MIXED_MS);
       await untilAllRun();
+      await deploy('web-b', version);
       expect(aborts()).toBe(before);
-      for (const role of ['web-b', 'worker-b']) await deploy(role, version);
+      await deploy('worker-b', version);
       await untilAllRun();
     }
     const keys = new Set(events().flatMap(({ key }) => key ?? []));

@@ -2,6 +2,7 @@
  * pnpm compare [SITUATION...] [--base COMMIT] [--ours COMMIT] [--logs]
  * Runs situations on this checkout and on the newest release, and fails where this checkout is worse.
  */
+import assert from 'node:assert';
 import { parseArgs } from 'node:util';
 import { ALL_RELEASES, FIRST_VECTOR_RELEASE } from '../../../../interop/harness/releases.ts';
 import { FIGURES, type Figures, meanOf, NAMES, worseFigures } from './figures.ts';
@@ -30,6 +31,10 @@ const options = {
 };
 using base = await openSide(values.base, { isCached: !values.logs, ...options });
 using ours = await openSide(values.ours, { isCached: false, ...options });
+
+// A broken meter would make both sides agree. In a long partition, each key is known to have two owners and two tasks.
+const { twoOwners, twoTasks, aborts, kB, warnings } = await base.run('partition-45s', 1);
+assert(Math.min(twoOwners, twoTasks, aborts, kB, warnings) > 0, 'the meter has missed a partition');
 
 for (const name of NAMES) console.log(`${name.padEnd(11)} ${FIGURES[name].text}`);
 printRow('', '', NAMES);

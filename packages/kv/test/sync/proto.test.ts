@@ -135,3 +135,10 @@ test('the question after a pause, and its answer, have the fields of sync.proto'
   ])
     expect(read).toEqual({ ...message, questions, answers });
 });
+
+test('sync.proto tells the two flags of a vector apart', () => {
+  const [{ encode, message }] = KINDS;
+  const bytes = encode({ ...message, isAnswer: false }).subarray(1);
+  const { isAnswer, hasItems } = root.lookupType('ml.sync.VectorMessage').decode(bytes);
+  expect([isAnswer, hasItems]).toEqual([false, true]);
+});
