@@ -8,7 +8,7 @@ const ROW_MS = 200;
 /** Workers whose tasks process five rows a second. `seen` counts the rows that are new and repeated, and the aborts. */
 async function relay(count, options = {}) {
   const { seed = 1, saveMs = 1000, savesAnyway, database, onRow, keys = SHARDS } = options;
-  const { runtime, grow } = cluster(seed, { latencyMs: [1, 20] });
+  const { runtime, grow, warnings } = cluster(seed, { latencyMs: [1, 20] });
   const workers = await grow(count, { config: { numTokens: 8 } });
   const furthest = new Map();
   const seen = { rows: 0, repeated: 0, aborts: [] };
@@ -43,7 +43,7 @@ async function relay(count, options = {}) {
     await runtime.runFor(1000);
     expect(seen.rows - rows).toBe(5 * keys.length);
   };
-  return { runtime, seen, hang };
+  return { runtime, seen, hang, warnings };
 }
 
 describe.each([1, 2, 3])('with the seed %i', (seed) => {
@@ -84,14 +84,46 @@ test('a task that saves only at its end keeps the work of its long run', async (
   expect(seen.repeated).toBeLessThanOrEqual(6 * 5 * 20);
 });
 
-// Without any loss, 270 s are enough for 600 rows. A task that saves only at its end loses the runs that are restarted.
+test('a checkpoint that is skipped is logged', async () => {
+  const { hang, warnings } = await relay(2, { keys: ['a', 'b'], savesAnyway: true });
+  await hang(25_000);
+  expect(warnings()).toContainEqual(expect.stringContaining('a checkpoint was not saved'));
+});
+
 test.each([
-  ['after each row', 0, 500],
-  ['each second', 1000, 500],
-  ['only at its end', Infinity, 360],
-])('a task that pauses its own process advances, if it saves %s', async (_, saveMs, rows) => {
+  ['a lone worker', 1, 0],
+  ['all workers', 2, 0],
+  ['all workers, if a clock that is ahead has dated the checkpoint', 2, 15_000],
+])('a rewind is stored just after a pause of %s', async (_, count, aheadMs) => {
+  const { runtime, grow } = cluster(1, { latencyMs: [1, 20] });
+  const workers = await grow(count, { config: { numTokens: 8 } });
+  const offsets = ({ kv }) => kv.values({ prefix: 'offsets/' });
+  workers[0].kv.runtime.setSkewMs(aheadMs);
+  await runtime.settle(offsets(workers[0]).set('orders', 100));
+  workers[0].kv.runtime.setSkewMs(0);
+  const calls = workers.map(({ ring }) =>
+    ring.runPerKey(['orders'], () => {}, { handover: HANDOVER }),
+  );
+  await runtime.runFor(2000);
+  const owner = workers[calls.findIndex(({ owned }) => owned.length > 0)];
+  const resumes = workers.map((worker) => worker.pause());
+  await runtime.runFor(25_000);
+  for (const resume of resumes) resume();
+  await runtime.settle(offsets(owner).set('orders', 7));
+  await runtime.runFor(3000);
+  for (const worker of workers) expect(await offsets(worker).get('orders')).toBe(7);
+});
+
+// Without any loss, 270 s are enough for 600 rows. A task that skips its only save loses the runs that are restarted.
+// Its bound is the 360 rows that 0.7.0 reaches in this test.
+test.each([
+  ['after each row', { saveMs: 0 }, 500],
+  ['each second', { saveMs: 1000 }, 500],
+  ['only at its end', { saveMs: Infinity, savesAnyway: true }, 500],
+  ['only at an end that is not stale', { saveMs: Infinity }, 360],
+])('a task that pauses its own process advances, if it saves %s', async (_, options, rows) => {
   const onRow = (offset, pause) => offset % 60 === 0 && pause(15_000);
-  const { runtime, seen } = await relay(2, { keys: ['orders'], saveMs, onRow });
+  const { runtime, seen } = await relay(2, { keys: ['orders'], onRow, ...options });
   await runtime.runFor(270_000);
   expect(seen.rows).toBeGreaterThanOrEqual(rows);
 });

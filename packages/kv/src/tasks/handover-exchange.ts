@@ -110,6 +110,13 @@ export class HandoverExchange implements HoldsContext, PausesContext {
     return checkpointVersion(this.#parts.store, key) - 1;
   }
 
+  onWriteSkipped(key: string): void {
+    this.#log.warn(
+      { key },
+      'a checkpoint was not saved, because another member wrote it while this process was paused',
+    );
+  }
+
   ask(to: Peer, ticket: number, { key, checkpointKey }: HoldRequest, pausedMs = 0): void {
     // Counted from the first question, as a member may have been alone for long.
     this.#isNewUntil = Math.min(this.#isNewUntil, this.runtime.clock.now() + RECENT_MS);

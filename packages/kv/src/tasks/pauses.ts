@@ -20,6 +20,7 @@ export interface PausesContext {
   ask(to: Peer, ticket: number, request: HoldRequest, pausedMs: number): void;
   /** The timestamp of a plain value; negative if there is none. */
   updatedUnixMs(key: string): number;
+  onWriteSkipped(key: string): void;
 }
 
 /** A key that this member has acquired. */
@@ -27,6 +28,8 @@ interface Run {
   readonly request: HoldRequest;
   /** When its task last started or wrote its checkpoint. */
   savedUnixMs: number;
+  /** The timestamp of the checkpoint from which its task started. A clock that is ahead can have dated it into a later pause. */
+  inheritedUnixMs: number;
   /** In how many pauses a stand-in has started the task without writing a checkpoint to the store. */
   takeovers: number;
   /** Set from a pause until no stand-in has been found, or the task restarts. */
@@ -69,7 +72,13 @@ export class Pauses implements Disposable {
   /** As {@link Holds.hold}, and watches for pauses once the key is acquired. */
   hold(request: HoldRequest): KeyHold {
     const hold = this.#context.holds.hold(request);
-    const run: Run = { request, savedUnixMs: 0, takeovers: 0, check: undefined };
+    const run: Run = {
+      request,
+      savedUnixMs: 0,
+      inheritedUnixMs: 0,
+      takeovers: 0,
+      check: undefined,
+    };
     return {
       waitingFor: () => hold.waitingFor(),
       acquire: (onAcquired) => hold.acquire(() => this.#start(run, onAcquired)),
@@ -106,7 +115,7 @@ export class Pauses implements Disposable {
 
   /**
    * Makes a write of a plain value. A task that wakes can save before any answer arrives. Such a checkpoint is dated to the
-   * start of the pause, so that it loses against a stand-in's on every member.
+   * start of the pause, so that it loses against a stand-in's on every member. It is skipped if the stand-in's has arrived.
    */
   write(key: string, write: CheckpointWrite): Promise<void> {
     const nowUnixMs = this.#context.runtime.clock.unixMs();
@@ -119,7 +128,9 @@ export class Pauses implements Disposable {
     const isOvertaken = this.#isOvertaken(run, check);
     if (check.isAhead) check.rewrite = write;
     if (isOvertaken) this.#markStale(run, check);
-    return isOvertaken && !check.isAhead ? Promise.resolve() : write(check.pausedUnixMs);
+    if (!isOvertaken || check.isAhead) return write(check.pausedUnixMs);
+    this.#context.onWriteSkipped(key);
+    return Promise.resolve();
   }
 
   [Symbol.dispose](): void {
@@ -135,6 +146,7 @@ export class Pauses implements Disposable {
     if (checkpointKey !== '') this.#byCheckpoint.set(checkpointKey, run);
     this.#startedAt.set(key, clock.now());
     run.savedUnixMs = clock.unixMs();
+    run.inheritedUnixMs = this.#context.updatedUnixMs(checkpointKey);
     const { isStale, rewrite } = run.check ?? {};
     if (isStale) this.#endCheck(run);
     if (isStale && rewrite !== undefined) {
@@ -202,9 +214,12 @@ export class Pauses implements Disposable {
   }
 
   /** Whether another member has written the checkpoint since the pause began. A time in the future comes from a wrong clock. */
-  #isOvertaken({ request }: Run, { pausedUnixMs }: Check): boolean {
+  #isOvertaken({ request, inheritedUnixMs }: Run, { pausedUnixMs }: Check): boolean {
     const unixMs = this.#context.updatedUnixMs(request.checkpointKey) - MARGIN_MS;
-    return unixMs > pausedUnixMs && unixMs <= this.#context.runtime.clock.unixMs();
+    return (
+      unixMs > Math.max(pausedUnixMs, inheritedUnixMs) &&
+      unixMs <= this.#context.runtime.clock.unixMs()
+    );
   }
 
   #markStale({ request }: Run, check: Check): void {

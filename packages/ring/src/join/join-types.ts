@@ -62,12 +62,12 @@ export interface RingStore {
   readonly metrics?: Registerer | PromRegistry | undefined;
   /** Lets the ring leave and stop with the store. Default: the program closes the ring. */
   readonly dependents?: Pick<MemberlistKv['dependents'], 'add'>;
-  /** Default: `runPerKey()` refuses `handover`, and the console cannot list its tasks. */
+  /** @deprecated Internal: without it, `runPerKey()` refuses `handover`, and the console cannot list its tasks. */
   readonly taskChannel?: MemberlistKv['taskChannel'];
   /** See `MemberlistKv.addCodec`. Without it, the store's codecs must include `ringCodec`. */
   addCodec?(codec: Codec<RingDesc>): Promise<void>;
   client(codec: Codec<RingDesc>): KvClient<RingDesc>;
-  /** See `MemberlistKv.useVectors`. Default: heartbeats are broadcast. */
+  /** @deprecated Internal: without it, heartbeats are broadcast instead of sent in vectors. */
   useVectors?(key: string, writer: HeartbeatWriter): void;
   /** Called in mode `observer`, see `MemberlistKv.observe`. */
   observe?(codec: Codec<RingDesc>): void;
