@@ -1,5 +1,5 @@
-import { outageStart } from '../../src/contract/outage.ts';
 import { count, duration } from '../../src/contract/format.ts';
+import { outageStart } from '../../src/contract/outage.ts';
 import type {
   ClusterView,
   ComponentView,
