@@ -1,6 +1,7 @@
 import type { CoreContext } from './context.ts';
 import { nextTick } from './formulas.ts';
 import { GossipTargets } from './gossip-targets.ts';
+import { isSameAddress } from './identity.ts';
 import { watchForLoss } from './lost-round.ts';
 import type { MemberEntry } from './member-table.ts';
 import type { Membership } from './membership.ts';
@@ -178,7 +179,7 @@ export class Gossiper {
     const hasNews = !hasBurst && this.#application === 'retransmits';
     const counted = hasNews ? this.#targets.mostReliable(now, targets) : targets;
     const all = hasNews && this.#hasOwnNews ? this.#targets.widened(targets) : targets;
-    const others = all === counted ? [] : all.filter((one) => !counted.includes(one));
+    const others = all === counted ? [] : atOtherAddresses(all, counted);
     const served = hasBurst
       ? this.#sendBurst(now, targets)
       : this.#sendPackets(now, counted, others);
@@ -240,4 +241,17 @@ export class Gossiper {
       targets.every(({ state, identity }) => state === 'alive' && heardAt(identity) !== undefined)
     );
   }
+}
+
+/** One member for each address that `served` lacks. After a crash loop, a process shares its address with its predecessors. */
+function atOtherAddresses(
+  members: readonly MemberEntry[],
+  served: readonly MemberEntry[],
+): readonly MemberEntry[] {
+  const chosen = [...served];
+  for (const member of members) {
+    if (!chosen.some(({ identity }) => isSameAddress(identity.address, member.identity.address)))
+      chosen.push(member);
+  }
+  return chosen.slice(served.length);
 }
