@@ -6,9 +6,9 @@ const [node, , main, ...commands] = process.argv;
 const write = process.stdout.write.bind(process.stdout);
 const results = [];
 // Each run adds its handlers.
-for (const emitter of [process, process.stdout]) emitter.setMaxListeners(0);
+for (const emitter of [process, process.stdout, process.stderr]) emitter.setMaxListeners(0);
 // The last statement of a main module either calls this or sets the code.
-process.exit = (code) => {
+process.exit = (code = process.exitCode) => {
   process.exitCode = code;
 };
 
