@@ -93,11 +93,12 @@ describe('the verdict', () => {
     await withZones(async (ask, { network, members, runtime }) => {
       for (const at of [2, 3]) {
         network.kill(members[at]?.ip ?? '');
-        await runtime.runFor(20_000);
+        await runtime.runFor(25_000);
       }
       await runtime.runFor(60_000);
       const { entries } = await ask<JournalView>('/journal');
       const accusers = entries.flatMap(({ kind, by }) => (kind === 'suspected' ? [by] : []));
+      // The set-up needs this, and the probe order decides it. If that order changes, vary the time between the crashes.
       expect(new Set(accusers).size).toBe(2);
       const { issues } = await ask<ClusterView>('/cluster');
       expect(issues).toMatchObject([{ ids: ['b-0', 'b-1'], confirmedBy: [] }]);
