@@ -1051,7 +1051,7 @@ importers:
         specifier: workspace:^
         version: link:../metrics
       '@ml/runtime':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../runtime
       '@ml/transport':
         specifier: workspace:^

@@ -1,4 +1,5 @@
 import type { Runtime } from '@ml/runtime';
+import { unfakedTimers } from '@ml/runtime/internal';
 import { type Address, formatAddress } from '@ml/transport';
 import type { Exchanges } from '../streams/exchanges.ts';
 
@@ -43,7 +44,10 @@ export class LongBroadcasts implements AsyncDisposable {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    using _limit = this.#runtime.timers.after(CLOSE_LIMIT_MS, () => this.#closed.abort());
+    const timers = unfakedTimers(this.#runtime.timers);
+    // A test may await `close()` without advancing its virtual time, and a wait on those timers would never end.
+    if (timers === this.#runtime.timers) this.#closed.abort();
+    using _limit = timers.after(CLOSE_LIMIT_MS, () => this.#closed.abort());
     await Promise.allSettled([...this.#sending.values()].flatMap((open) => [...open]));
   }
 }
