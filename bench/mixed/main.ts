@@ -1,6 +1,6 @@
 /**
  * What one of our members costs in a cluster of dskit's: `npx tsx bench/mixed/main.ts [NAME]`. It takes half an hour. A name
- * only prints that cluster.
+ * only prints that cluster. `ML_BENCH_RELEASE=<commit>` compares with another release than the newest.
  */
 
 import { versionOf } from '../../interop/harness/releases.ts';

@@ -47,7 +47,7 @@ export interface Measurement {
 }
 
 /** The commit that the earlier sides run. */
-export const RELEASE: string = ALL_RELEASES.at(-1) ?? '';
+export const RELEASE: string = process.env['ML_BENCH_RELEASE'] ?? ALL_RELEASES.at(-1) ?? '';
 const path = (relative: string): string => fileURLToPath(new URL(relative, import.meta.url));
 /** Self-signed, so it is its own CA. */
 const CERTIFICATE = path('../.build/mixed.pem');
