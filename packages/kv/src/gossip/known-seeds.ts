@@ -16,7 +16,10 @@ import { understandsDigests } from '../sync/protocol.ts';
 /** How many seeds may repair the values of one codec. While writes are in flight, every seed differs from the newcomer. */
 const MAX_REPAIRS = 2;
 const MAX_UNREAD_KEYS = 1000;
-/** Shares no codec with the seed, which therefore answers with one digest for each codec, and not for each key. */
+/**
+ * Asks a seed for one digest per codec. A seed adds a digest per key for the codecs that both sides name, so this request names
+ * only a codec that does not exist. A seed with `handOverUnknownCodecs` always answers with no codecs and a digest per key.
+ */
 const SUMMARY_REQUEST = encodeDigestMessage({ root: 0n, codecs: new Map([['', 0n]]) });
 
 interface KnownSeedsOptions {
@@ -38,13 +41,13 @@ export class KnownSeeds {
   readonly #repairs = new Map<string, number>();
   /** The codecs of the values that the newcomer had before its first copy, as from a file. No gossip has spread those. */
   #ownCodecs: ReadonlySet<string> | undefined;
-  /** Whether it has asked a seed that keeps the values of unknown codecs, which no digest shows. K-24 */
+  /** Whether a seed with `handOverUnknownCodecs` has sent its full state. Digests omit its values of unknown codecs. K-24 */
   #hasOpaquePairs: boolean;
 
   constructor(options: KnownSeedsOptions) {
     this.#options = options;
     this.#digests = new Digests(options.store);
-    // Such a member usually joins others like it, whose full states have those values.
+    // If the newcomer has this option, its seeds usually have it too, so its first full states bring those values.
     this.#hasOpaquePairs = options.handOverUnknownCodecs;
   }
 
@@ -76,7 +79,7 @@ export class KnownSeeds {
   /** Whether the seed has a ring, a key or the values of a codec that no full state has brought yet. */
   #lacksPartOf({ codecs, digests, vectors }: DigestMessage): boolean {
     if (codecs.size === 0 && !this.#hasOpaquePairs) return true;
-    const seen = new Set([...this.#storedCodecs(), ...new Map(this.#unread).values()]);
+    const seen = new Set([...this.#storedCodecs(), ...this.#unread.values()]);
     const keys = [...digests.keys(), ...vectors.map(({ key }) => key)];
     return (
       [...codecs].some(([id, digest]) => digest !== 0n && !seen.has(id)) ||
@@ -86,7 +89,7 @@ export class KnownSeeds {
 
   #codecsToRepair({ codecs, root }: DigestMessage): readonly string[] {
     const ours = this.#digests.byCodec();
-    // A seed that keeps unknown codecs names none, so any of ours may be the one that differs.
+    // Without digests per codec, only the whole stores can be compared, and any codec may be the one that differs.
     const differs = (id: string): boolean =>
       codecs.size === 0 ? root !== rootOf(ours) : codecs.has(id) && codecs.get(id) !== ours.get(id);
     const mayRepair = (id: string): boolean =>
