@@ -18,6 +18,7 @@ async function relay(count, options = {}) {
     const task = async (key, { signal }) => {
       let [offset, savedAt] = [(await offsets.get(key)) ?? 0, runtime.now];
       while (!signal.aborted) {
+        if (options.savesBefore?.(offset)) await offsets.set(key, offset);
         offset += 1;
         const isNew = offset > (furthest.get(key) ?? 0);
         seen[isNew ? 'rows' : 'repeated'] += 1;
@@ -126,6 +127,42 @@ test.each([
   const { runtime, seen } = await relay(2, { keys: ['orders'], onRow, ...options });
   await runtime.runFor(270_000);
   expect(seen.rows).toBeGreaterThanOrEqual(rows);
+});
+
+// The stand-in saves, and then hangs at the same row. Its checkpoint is the newer one, but lies before that row.
+test.each([1, 50])('a task gets past its own pause if it saves before %i rows', async (batch) => {
+  const { runtime, seen } = await relay(3, {
+    keys: ['orders'],
+    saveMs: Infinity,
+    savesBefore: (offset) => offset % batch === 0,
+    onRow: (offset, pause) => offset % 60 === 0 && pause(15_000),
+  });
+  await runtime.runFor(270_000);
+  expect(seen.rows).toBeGreaterThanOrEqual(500);
+});
+
+test('a task that advances between its pauses is stale after each', async () => {
+  const { seen, hang } = await relay(2, { keys: ['a', 'b'] });
+  for (let count = 0; count < 3; count++) await hang(25_000);
+  expect(seen.aborts).toEqual(Array.from({ length: 3 }, () => ['moved', true]));
+});
+
+test('a task that deletes its checkpoint after a short pause is not restarted', async () => {
+  const { runtime, grow } = cluster(1, { latencyMs: [1, 20] });
+  let runs = 0;
+  for (const { kv, ring, pause } of await grow(2, { config: { numTokens: 8 } })) {
+    const offsets = kv.values({ prefix: 'offsets/' });
+    const task = async (key) => {
+      runs += 1;
+      await offsets.set(key, 1);
+      runtime.timers.after(6000, pause());
+      await sleep(kv.runtime, ROW_MS);
+      await offsets.delete(key);
+    };
+    ring.runPerKey(['report'], task, { handover: HANDOVER });
+  }
+  await runtime.runFor(30_000);
+  expect(runs).toBe(1);
 });
 
 describe('after a laptop has slept', () => {

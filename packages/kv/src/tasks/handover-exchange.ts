@@ -5,6 +5,7 @@ import { NO_BYTES } from '../sync/messages.ts';
 import type { SyncParts } from '../sync/parts.ts';
 import { understandsSync } from '../sync/protocol.ts';
 import { VALUES_KEY, valuesCodec } from '../values/codec.ts';
+import { valuesIn } from '../values/value-index.ts';
 import { checkpointVersion, mergeCheckpoint, newerCheckpoint } from './checkpoints.ts';
 import {
   type Answer,
@@ -107,7 +108,9 @@ export class HandoverExchange implements HoldsContext, PausesContext {
   }
 
   updatedUnixMs(key: string): number {
-    return checkpointVersion(this.#parts.store, key) - 1;
+    const item = valuesIn(this.#parts.store).get(key);
+    // A delete is not dated to the start of a pause, so a task's own tombstone would look like a stand-in's.
+    return item?.type === 'value' ? item.updatedUnixMs : -1;
   }
 
   onWriteSkipped(key: string): void {

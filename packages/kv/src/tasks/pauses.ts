@@ -18,7 +18,7 @@ export interface PausesContext {
   self(): Peer;
   peers(): readonly Peer[];
   ask(to: Peer, ticket: number, request: HoldRequest, pausedMs: number): void;
-  /** The timestamp of a plain value; negative if there is none. */
+  /** The timestamp of a plain value; negative if it is absent or deleted. */
   updatedUnixMs(key: string): number;
   onWriteSkipped(key: string): void;
 }
@@ -32,6 +32,10 @@ interface Run {
   inheritedUnixMs: number;
   /** In how many pauses a stand-in has started the task without writing a checkpoint to the store. */
   takeovers: number;
+  /** When its task last restarted from a checkpoint that was written during a pause. */
+  resumedUnixMs: number;
+  /** Whether that checkpoint has led to another pause. Each further restart could then undo the work that causes them. */
+  causesPauses: boolean;
   /** Set from a pause until no stand-in has been found, or the task restarts. */
   check: Check | undefined;
 }
@@ -45,6 +49,8 @@ interface Check {
   readonly unanswered: Map<string, Peer>;
   questionsLeft: number;
   isStale: boolean;
+  /** Whether a stand-in's checkpoint has made the task stale, and not only its answer. */
+  isOvertaken?: boolean;
   /** The last write of a task that is ahead. It is repeated after the stand-in's last one, which would undo more work. */
   rewrite?: CheckpointWrite;
 }
@@ -77,6 +83,8 @@ export class Pauses implements Disposable {
       savedUnixMs: 0,
       inheritedUnixMs: 0,
       takeovers: 0,
+      resumedUnixMs: Number.NEGATIVE_INFINITY,
+      causesPauses: false,
       check: undefined,
     };
     return {
@@ -147,7 +155,8 @@ export class Pauses implements Disposable {
     this.#startedAt.set(key, clock.now());
     run.savedUnixMs = clock.unixMs();
     run.inheritedUnixMs = this.#context.updatedUnixMs(checkpointKey);
-    const { isStale, rewrite } = run.check ?? {};
+    const { isStale, isOvertaken, rewrite } = run.check ?? {};
+    if (isOvertaken) run.resumedUnixMs = run.savedUnixMs;
     if (isStale) this.#endCheck(run);
     if (isStale && rewrite !== undefined) {
       void rewrite(clock.unixMs())
@@ -184,8 +193,11 @@ export class Pauses implements Disposable {
     for (const run of this.#runs) {
       const takeoverMs = run.request.pauses?.takeoverMs ?? Number.POSITIVE_INFINITY;
       // The last heartbeat that the others have can be half a timeout old when a pause begins.
-      if (pausedMs >= takeoverMs / 2 && !run.check?.isStale) {
+      const standInMs = pausedMs - takeoverMs / 2;
+      if (standInMs >= 0 && !run.check?.isStale) {
         this.#endCheck(run);
+        run.causesPauses ||= run.savedUnixMs - run.resumedUnixMs < standInMs;
+        if (run.causesPauses) continue;
         run.check = {
           ticket: context.holds.nextTicket(),
           pausedUnixMs,
@@ -222,9 +234,11 @@ export class Pauses implements Disposable {
     );
   }
 
-  #markStale({ request }: Run, check: Check): void {
+  #markStale(run: Run, check: Check): void {
     if (check.isStale) return;
+    const { request } = run;
     check.isStale = true;
+    check.isOvertaken = this.#isOvertaken(run, check);
     this.#asking.delete(check.ticket);
     this.#context.holds.contest(request.key);
     request.pauses?.onStale();
