@@ -43,6 +43,8 @@ export class KnownSeeds {
   #ownCodecs: ReadonlySet<string> | undefined;
   /** Whether a seed with `handOverUnknownCodecs` has sent its full state. Digests omit its values of unknown codecs. K-24 */
   #hasOpaquePairs: boolean;
+  /** The codecs that some seed has, according to its digests. */
+  readonly #seedCodecs = new Set<string>();
 
   constructor(options: KnownSeedsOptions) {
     this.#options = options;
@@ -65,6 +67,7 @@ export class KnownSeeds {
   async join(seed: Member, exchanges: SeedExchanges): Promise<void> {
     const answer = understandsDigests(seed) ? await exchanges.greet(SUMMARY_REQUEST) : undefined;
     const summary = answer && isSyncMessage(answer) ? decodeDigestMessage(answer) : undefined;
+    if (summary !== undefined) this.#noteCodecs(summary);
     if (summary === undefined || this.#lacksPartOf(summary)) {
       await exchanges.pushPull();
       this.#hasOpaquePairs ||= summary?.codecs.size === 0;
@@ -76,9 +79,20 @@ export class KnownSeeds {
     if (differing.length > 0) await exchanges.reconcile(seed);
   }
 
+  #noteCodecs({ codecs, digests }: DigestMessage): void {
+    for (const [key, { codecId }] of this.#options.store.entries())
+      if (codecs.has(codecId) || digests.has(key)) this.#seedCodecs.add(codecId);
+  }
+
+  /** If no seed has the codec of a value, nobody merges its changes, and each seed may have kept different ones. K-24 */
+  #needsOpaquePairs(): boolean {
+    const unmerged = this.#digests.byKey((id) => !this.#seedCodecs.has(id));
+    return !this.#hasOpaquePairs || unmerged.size > 0;
+  }
+
   /** Whether the seed has a ring, a key or the values of a codec that no full state has brought yet. */
   #lacksPartOf({ codecs, digests, vectors }: DigestMessage): boolean {
-    if (codecs.size === 0 && !this.#hasOpaquePairs) return true;
+    if (codecs.size === 0 && this.#needsOpaquePairs()) return true;
     const seen = new Set([...this.#storedCodecs(), ...this.#unread.values()]);
     const keys = [...digests.keys(), ...vectors.map(({ key }) => key)];
     return (

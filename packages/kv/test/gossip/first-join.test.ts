@@ -153,6 +153,30 @@ test.each([
   }
 });
 
+test.each(SEEDS)(
+  'the only member with a codec gets back what any server has kept (seed %i)',
+  async (seed) => {
+    const cluster = new TestCluster(seed);
+    const server = { handOverUnknownCodecs: true };
+    const nodes = await group(cluster, [...Array(5).fill(server), ...Array(5).fill({})]);
+    const servers = nodes.slice(0, 5);
+    const writer = await cluster.start(optionsOf({ join: [nodes[0].ip], ...RARE }));
+    const names = [...'abcdefghijklmnopqrst'];
+    for (const name of names) {
+      await put(cluster, { client: writer.kv.client(rareCodec) }, 'key', name, 1);
+      await cluster.runtime.runFor(2000);
+    }
+    cluster.network.kill(writer.ip);
+    const node = await cluster.start(optionsOf({ join: nodes.map(({ ip }) => ip), ...RARE }));
+    await cluster.settle(node.kv.joined());
+    const present = () => names.filter((name) => seen(node, 'key', name) === 1);
+    const afterJoin = present();
+    await cluster.settle(node.kv.memberlist.join(servers.map(({ ip }) => ip)));
+    expect(afterJoin).toEqual(present());
+    expect(afterJoin).not.toEqual([]);
+  },
+);
+
 test('decoding leaves out the tombstones that are known', () => {
   const decode = (json, known) =>
     mapCodec.decode(new TextEncoder().encode(JSON.stringify(json)), known);
