@@ -159,7 +159,10 @@ describe('an inspection of a ring', () => {
     const beat = RingDesc.of([instance.with({ heartbeatUnixS: nowUnixS + 5 })]);
     const second = first.after(beat, nowUnixMs + 5000);
     expect(second.keyHealth(nowUnixMs + 5000)).toBe(health);
-    expect(second.keyHealth(nowUnixMs + 66_000).lost).toBe(1);
+    const expired = second.keyHealth(nowUnixMs + 66_000);
+    expect(expired.lost).toBe(1);
+    expect(second.keyHealth(nowUnixMs + 5000)).toBe(health);
+    expect(second.keyHealth(nowUnixMs + 66_000)).toBe(expired);
   });
 });
 

@@ -23,11 +23,14 @@ interface Answer<T> {
   readonly value: T;
 }
 
+/** The last two answers, newest first. A caller may alternate between two sets of instances that are down. */
+type Recent<T> = readonly [Answer<T>, ...Answer<T>[]];
+
 /** What all versions of a ring share. */
 interface Shared {
   readonly operation: Operation;
-  health?: Answer<KeyHealth>;
-  safety?: Answer<RestartSafety>;
+  health?: Recent<KeyHealth>;
+  safety?: Recent<RestartSafety>;
   shard?: {
     readonly of: string;
     readonly positions: readonly number[];
@@ -165,7 +168,7 @@ export class RingInspection {
     this.#shared.health = recall(this.#shared.health, `${this.topologyVersion}`, flags, () =>
       keyHealthOf(this.#view, flags),
     );
-    return this.#shared.health.value;
+    return this.#shared.health[0].value;
   }
 
   /**
@@ -185,7 +188,7 @@ export class RingInspection {
     this.#shared.safety = recall(this.#shared.safety, version, flags, () =>
       restartSafetyOf(this.#view, flags, raisesQuorum),
     );
-    return this.#shared.safety.value;
+    return this.#shared.safety[0].value;
   }
 
   /** The walk along the ring that finds a key's replicas for a write. */
@@ -241,11 +244,13 @@ function firstWritersOf(view: RingView, flags: Uint8Array): RangeOwners {
 }
 
 function recall<T>(
-  last: Answer<T> | undefined,
+  recent: Recent<T> | undefined,
   version: string,
   flags: Uint8Array,
   compute: () => T,
-): Answer<T> {
-  if (last?.version === version && sameBytes(last.flags, flags)) return last;
-  return { version, flags, value: compute() };
+): Recent<T> {
+  const valid = recent?.filter((one) => one.version === version) ?? [];
+  const known = valid.find((one) => sameBytes(one.flags, flags));
+  const other = valid.filter((one) => one !== known).slice(0, 1);
+  return [known ?? { version, flags, value: compute() }, ...other];
 }
