@@ -113,7 +113,8 @@ const OPTIONS: OptionNames<JoinClusterOptions> = {
   detector: [(value: unknown) => String(value) in detectors, '"fast" or "grafana"'],
   busyTimeoutMs: true,
   log: [
-    (value: unknown) => !value || typeof (Object(value).info ?? Object(value).log) === 'function',
+    (value: unknown) =>
+      !value || hasMethods(value, 'info') || hasMethods(value, 'log', 'warn', 'error'),
     'console, or a logger such as pino',
   ],
   signal: true,
@@ -229,4 +230,8 @@ function persistOf(
     secrets: entries,
     secretComments: comments,
   };
+}
+
+function hasMethods(value: unknown, ...names: readonly string[]): boolean {
+  return names.every((name) => typeof Object(value)[name] === 'function');
 }
