@@ -144,7 +144,7 @@ export class Membership {
     if (entry === undefined || this.#isForged(entry, message, reason)) return;
     const verdict = judge(entry, message);
     if (verdict === 'confirm') {
-      this.#confirm(entry, message);
+      this.#confirm(now, entry, message);
     } else if (verdict === 'replace') {
       this.#spread(message);
       entry.incarnation = incarnation;
@@ -293,8 +293,8 @@ export class Membership {
     return suspicion;
   }
 
-  #confirm(entry: MemberEntry, message: Suspect): void {
-    const suspicion = this.#suspicions.confirm(entry, message.from);
+  #confirm(now: number, entry: MemberEntry, message: Suspect): void {
+    const suspicion = this.#suspicions.confirm(now, entry, message.from);
     if (suspicion === undefined) return;
     this.#spread(message);
     this.#tell({

@@ -11,6 +11,7 @@ export class Suspicion {
   readonly plan: SuspicionPlan;
   readonly startedAt: number;
   readonly #accusers: string[];
+  #notBefore = Number.NEGATIVE_INFINITY;
 
   constructor(plan: SuspicionPlan, accuser: string, now: number) {
     this.plan = plan;
@@ -24,7 +25,13 @@ export class Suspicion {
   }
 
   get deadline(): number {
-    return this.startedAt + suspicionTimeoutMs(this.plan, this.confirmations);
+    const timeoutMs = suspicionTimeoutMs(this.plan, this.confirmations);
+    return Math.max(this.startedAt + timeoutMs, this.#notBefore);
+  }
+
+  /** Keeps confirmations from moving the deadline before `until`. */
+  holdUntil(until: number): void {
+    this.#notBefore = Math.min(until, this.startedAt + suspicionTimeoutMs(this.plan, 0));
   }
 
   /** Adds an accuser, which brings the deadline closer. False if it accused before, or if no more are wanted. */
@@ -64,9 +71,13 @@ export class Suspicions {
   }
 
   /** The suspicion of this member, if the accuser is a new one. */
-  confirm(entry: MemberEntry, accuser: string): Suspicion | undefined {
+  confirm(now: number, entry: MemberEntry, accuser: string): Suspicion | undefined {
     const suspicion = this.#running.get(entry)?.suspicion;
     if (suspicion?.confirm(accuser) !== true) return undefined;
+    const { newsAtOnce, probeIntervalMs } = this.#context.config;
+    // If our accusation was lost, this can be its echo from a push/pull, and the suspect is only now hearing of it. G-87
+    if (newsAtOnce && suspicion.confirmations === 1 && suspicion.deadline <= now)
+      suspicion.holdUntil(now + probeIntervalMs);
     this.#run(entry, suspicion);
     return suspicion;
   }

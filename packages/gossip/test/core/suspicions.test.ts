@@ -37,8 +37,8 @@ test('a suspicion has the shortest time from the start if it waits for no confir
 /**
  * A core that knows node-b to node-e. Without confirmations, a suspicion takes 24 probe intervals, with two it takes 4.
  */
-function amongFive(): Harness {
-  const harness = new Harness({ config: { suspicionMult: 4, probeIntervalMs: 1000 } });
+function amongFive(config = {}): Harness {
+  const harness = new Harness({ config: { suspicionMult: 4, probeIntervalMs: 1000, ...config } });
   harness.receive(...[...'bcde'].map((letter) => alive(letter)));
   return harness;
 }
@@ -54,6 +54,20 @@ function advanceAnswering(harness: Harness, ms: number): void {
     }
   }
 }
+
+// G-87
+test.each([
+  ['leaves the suspect a probe interval to refute', {}, 15_000, 16_000],
+  ['does not exceed the longest timeout', {}, 23_500, 24_000],
+  ['ends the suspicion at once, as in memberlist', { newsAtOnce: false }, 15_000, 15_000],
+])('a late first confirmation %s', (_what, config, confirmedMs, suspectMs) => {
+  const harness = amongFive(config);
+  harness.receive(suspect('b', 1, 'node-c'));
+  advanceAnswering(harness, confirmedMs);
+  harness.receive(suspect('b', 1, 'node-d'), suspect('b', 1, 'node-e'));
+  advanceAnswering(harness, 2000);
+  expect(harness.history.filter(({ type }) => type === 'died')).toMatchObject([{ suspectMs }]);
+});
 
 describe('the events of a suspicion', () => {
   test('say who accused, who confirmed, and how long it took until the death', () => {
