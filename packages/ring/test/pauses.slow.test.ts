@@ -23,7 +23,7 @@ async function relay(count, options = {}) {
         const isNew = offset > (furthest.get(key) ?? 0);
         seen[isNew ? 'rows' : 'repeated'] += 1;
         if (isNew) furthest.set(key, offset);
-        onRow?.(offset, (ms) => pause(worker, ms));
+        onRow?.(offset, (ms) => pause(worker, ms), key);
         await sleep(worker.kv.runtime, ROW_MS);
         if (signal.aborted || runtime.now - savedAt < saveMs) continue;
         await offsets.set(key, offset);
@@ -143,8 +143,43 @@ test.each([1, 50])('a task gets past its own pause if it saves before %i rows', 
 
 test('a task that advances between its pauses is stale after each', async () => {
   const { seen, hang } = await relay(2, { keys: ['a', 'b'] });
-  for (let count = 0; count < 3; count++) await hang(25_000);
+  for (const ms of [25_000, 25_000, 120_000]) await hang(ms);
   expect(seen.aborts).toEqual(Array.from({ length: 3 }, () => ['moved', true]));
+});
+
+test('a task that once paused its own process is stale after a later pause', async () => {
+  const { runtime, seen, hang } = await relay(2, {
+    keys: ['a', 'b'],
+    savesBefore: () => true,
+    onRow: (offset, pause, key) => key === 'a' && offset === 60 && pause(15_000),
+  });
+  await runtime.runFor(240_000);
+  const { repeated } = seen;
+  await hang(25_000);
+  expect(seen.repeated - repeated).toBeLessThanOrEqual(7);
+});
+
+test('a stale task does not bring back a checkpoint that its stand-in has deleted', async () => {
+  const { runtime, grow } = cluster(1, { latencyMs: [1, 20] });
+  const workers = await grow(2, { config: { numTokens: 8 } });
+  let runs = 0;
+  for (const { kv, ring, pause } of workers) {
+    const offsets = kv.values({ prefix: 'offsets/' });
+    const task = async (key) => {
+      runs += 1;
+      if (runs === 2) await offsets.delete(key);
+      if (runs > 1) return;
+      await offsets.set(key, 1);
+      await sleep(kv.runtime, 1000);
+      runtime.timers.after(25_000, pause());
+      await sleep(kv.runtime, 27_000);
+      await offsets.set(key, 2);
+    };
+    ring.runPerKey(['report'], task, { handover: HANDOVER });
+  }
+  await runtime.runFor(45_000);
+  expect(runs).toBe(3);
+  for (const { kv } of workers) expect(await kv.values().get('offsets/report')).toBeUndefined();
 });
 
 test('a task that deletes its checkpoint after a short pause is not restarted', async () => {

@@ -107,10 +107,10 @@ export class HandoverExchange implements HoldsContext, PausesContext {
     return covers(hasEnded ? peerOf(known) : this.#leavers.get(peer.addr), peer);
   }
 
-  updatedUnixMs(key: string): number {
+  updatedUnixMs(key: string, deletedBeforeUnixMs: number = Number.POSITIVE_INFINITY): number {
     const item = valuesIn(this.#parts.store).get(key);
-    // A delete is not dated to the start of a pause, so a task's own tombstone would look like a stand-in's.
-    return item?.type === 'value' ? item.updatedUnixMs : -1;
+    const unixMs = item?.updatedUnixMs ?? -1;
+    return item?.type === 'value' || unixMs < deletedBeforeUnixMs ? unixMs : -1;
   }
 
   onWriteSkipped(key: string): void {

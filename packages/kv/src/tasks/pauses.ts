@@ -7,6 +7,8 @@ const TICK_MS = 1000;
 const MAX_QUESTIONS = 5;
 /** No member takes a key over this soon after the last tick, so earlier starts and checkpoints are no sign of a stand-in. */
 const MARGIN_MS = 2 * TICK_MS;
+/** After this long without a pause, a task no longer counts as the cause of pauses. */
+const CALM_MS = 60_000;
 const MAX_STARTS = 10_000;
 
 /** Writes a checkpoint with this timestamp, or just after the stored one if that is later. */
@@ -18,8 +20,8 @@ export interface PausesContext {
   self(): Peer;
   peers(): readonly Peer[];
   ask(to: Peer, ticket: number, request: HoldRequest, pausedMs: number): void;
-  /** The timestamp of a plain value; negative if it is absent or deleted. */
-  updatedUnixMs(key: string): number;
+  /** The timestamp of a plain value; negative if it is absent. A tombstone counts only if it is older than `deletedBeforeUnixMs`. */
+  updatedUnixMs(key: string, deletedBeforeUnixMs?: number): number;
   onWriteSkipped(key: string): void;
 }
 
@@ -34,8 +36,8 @@ interface Run {
   takeovers: number;
   /** When its task last restarted from a checkpoint that was written during a pause. */
   resumedUnixMs: number;
-  /** Whether that checkpoint has led to another pause. Each further restart could then undo the work that causes them. */
-  causesPauses: boolean;
+  /** Set if that checkpoint has led straight to another pause. Each further restart could then undo the work that causes them. */
+  ignoresPausesUntilUnixMs: number;
   /** Set from a pause until no stand-in has been found, or the task restarts. */
   check: Check | undefined;
 }
@@ -43,6 +45,7 @@ interface Run {
 interface Check {
   readonly ticket: number;
   readonly pausedUnixMs: number;
+  readonly wokeUnixMs: number;
   /** Whether the task has worked for longer since its last checkpoint than a stand-in can have. */
   readonly isAhead: boolean;
   /** By address. */
@@ -84,7 +87,7 @@ export class Pauses implements Disposable {
       inheritedUnixMs: 0,
       takeovers: 0,
       resumedUnixMs: Number.NEGATIVE_INFINITY,
-      causesPauses: false,
+      ignoresPausesUntilUnixMs: Number.NEGATIVE_INFINITY,
       check: undefined,
     };
     return {
@@ -193,14 +196,17 @@ export class Pauses implements Disposable {
     for (const run of this.#runs) {
       const takeoverMs = run.request.pauses?.takeoverMs ?? Number.POSITIVE_INFINITY;
       // The last heartbeat that the others have can be half a timeout old when a pause begins.
-      const standInMs = pausedMs - takeoverMs / 2;
-      if (standInMs >= 0 && !run.check?.isStale) {
+      if (pausedMs >= takeoverMs / 2 && !run.check?.isStale) {
         this.#endCheck(run);
-        run.causesPauses ||= run.savedUnixMs - run.resumedUnixMs < standInMs;
-        if (run.causesPauses) continue;
+        const isStuck = run.savedUnixMs - run.resumedUnixMs < takeoverMs / 2;
+        if (isStuck || pausedUnixMs < run.ignoresPausesUntilUnixMs) {
+          run.ignoresPausesUntilUnixMs = this.#awakeUnixMs + CALM_MS;
+          continue;
+        }
         run.check = {
           ticket: context.holds.nextTicket(),
           pausedUnixMs,
+          wokeUnixMs: this.#awakeUnixMs,
           isAhead: pausedUnixMs - run.savedUnixMs > pausedMs - takeoverMs,
           unanswered: new Map(others.map((peer) => [peer.addr, peer])),
           questionsLeft: MAX_QUESTIONS,
@@ -226,8 +232,10 @@ export class Pauses implements Disposable {
   }
 
   /** Whether another member has written the checkpoint since the pause began. A time in the future comes from a wrong clock. */
-  #isOvertaken({ request, inheritedUnixMs }: Run, { pausedUnixMs }: Check): boolean {
-    const unixMs = this.#context.updatedUnixMs(request.checkpointKey) - MARGIN_MS;
+  #isOvertaken({ request, inheritedUnixMs }: Run, { pausedUnixMs, wokeUnixMs }: Check): boolean {
+    // A delete is not dated to the start of the pause, so a tombstone from its end may be the task's own.
+    const unixMs =
+      this.#context.updatedUnixMs(request.checkpointKey, wokeUnixMs - TICK_MS) - MARGIN_MS;
     return (
       unixMs > Math.max(pausedUnixMs, inheritedUnixMs) &&
       unixMs <= this.#context.runtime.clock.unixMs()
