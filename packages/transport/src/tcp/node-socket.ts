@@ -1,5 +1,6 @@
 import { readSync } from 'node:fs';
 import type { Socket } from 'node:net';
+import { setImmediate as setNodeImmediate } from 'node:timers';
 import { errorCode } from '@ml/runtime';
 import { type DialFailure, StreamError } from '../errors.ts';
 import type { Address } from '../transport.ts';
@@ -8,6 +9,8 @@ import type { SocketEvents, SocketFailure, TcpSocket } from './sockets.ts';
 
 /** How long a finished TLS connection waits for the session tickets of a blocked peer. A handshake has the same limit. */
 const TICKET_WAIT_MS = 10_000;
+/** Copied at load time, so that a test's fake timers cannot keep a connection from ending. */
+const afterIo: (run: () => void) => void = setNodeImmediate;
 
 /** A socket of node:net or node:tls. */
 export class NodeTcpSocket implements TcpSocket {
@@ -19,6 +22,7 @@ export class NodeTcpSocket implements TcpSocket {
   #connected: boolean = false;
   #open: boolean = false;
   #isReading: boolean = false;
+  #hasReceived: boolean = false;
   /** Whether a TLS server has yet to send its session tickets, which follow the handshake and precede its data. */
   #awaitsTickets: boolean = false;
   #failure: SocketFailure | undefined;
@@ -78,7 +82,9 @@ export class NodeTcpSocket implements TcpSocket {
 
   end(done: () => void): void {
     this.#socket.on('finish', done);
-    this.#socket.end();
+    // This call may come from a read. On Node.js 22 and 24, a TLS shutdown discards the records that the read has yet to decrypt.
+    if (this.isEncrypted && this.#hasReceived) afterIo(() => this.#socket.end());
+    else this.#socket.end();
   }
 
   /**
@@ -115,6 +121,7 @@ export class NodeTcpSocket implements TcpSocket {
 
   #onData({ buffer, byteOffset, byteLength }: Buffer): void {
     this.#awaitsTickets = false;
+    this.#hasReceived = true;
     // Not the Buffer itself, whose slice() does not copy, unlike that of a Uint8Array.
     this.#events?.onData?.(new Uint8Array(buffer, byteOffset, byteLength));
   }
@@ -125,7 +132,7 @@ export class NodeTcpSocket implements TcpSocket {
       return;
     }
     // Records that were written successfully also count as unsent until the end of the turn.
-    setImmediate(() => {
+    afterIo(() => {
       if (this.#socket.destroyed || hasUnsendableRecords(this.#socket))
         this.#failure ??= { reason: 'broken', error: new StreamError('reset by the peer') };
       this.#events?.onEnd?.();

@@ -82,6 +82,18 @@ describe.each([
       return await bytesOf(ends[reader].stream);
     };
 
+    test('and the reader half-closes after the first chunk, it gets the rest', async () => {
+      const ends = await connect(secret);
+      const [from, to] = [ends[writer].stream, ends[reader].stream];
+      void from.write(new Uint8Array(60_000)).then(() => from.closeWrite());
+      let bytes = 0;
+      for await (const chunk of to.source) {
+        bytes += chunk.length;
+        void to.closeWrite();
+      }
+      expect(bytes).toBe(60_000);
+    });
+
     test.each([
       ['closes its transport', ({ transport }) => transport.close()],
       ['closes during a write', ({ stream }) => Promise.all([writeMuch(stream), stream.close()])],
