@@ -1,7 +1,7 @@
 import { sleep } from '@ml/runtime';
 import { describe, expect, test } from 'vitest';
 import { HANDOVER, SHARDS } from './support/consumers.ts';
-import { cluster, ownerIds, owners } from './support/stores.ts';
+import { cluster, ownerIds, owners, seeds } from './support/stores.ts';
 
 const ROW_MS = 200;
 
@@ -208,6 +208,21 @@ describe('after a laptop has slept', () => {
     for (const { kv } of all) kv.runtime.setSkewMs(600_000);
     await during(12_000, () => expect(all.map(owners)).toEqual(all.map(() => before)));
   });
+
+  test.each([5500, 6000, 6500, 7000])(
+    'a newcomer with the old time keeps its keys, %i ms later',
+    async (ms) => {
+      const { grow, start, runtime, during } = cluster();
+      const [stepped] = await grow(1);
+      owners(stepped);
+      stepped.kv.runtime.setSkewMs(90_000);
+      await runtime.runFor(ms);
+      await start(2, seeds(1));
+      const counts = [];
+      await during(10_000, () => counts.push(ownerIds(stepped).length));
+      expect(counts.join('')).toMatch(/^1*2+$/);
+    },
+  );
 
   test('a crash is noticed within the heartbeat timeout', async () => {
     const { grow, runtime } = cluster();

@@ -30,6 +30,8 @@ interface WithArrivals {
   readonly arrivals?: SeenHeartbeats | undefined;
   /** Replaces the configured timeout. */
   readonly pace?: HeartbeatPace | undefined;
+  /** As `HeartbeatClock.ignoredStepMs`. */
+  readonly ignoredStepMs?: () => number;
 }
 
 /** A heartbeat that was too far from our clock. */
@@ -137,6 +139,10 @@ export class Freshness {
   #isBehind({ id, heartbeatUnixS }: InstanceDesc, nowUnixMs: number, before: RingDesc): boolean {
     const { maxHeartbeatBehindMs = Number.POSITIVE_INFINITY } = this.#options;
     if (heartbeatUnixS * 1000 >= nowUnixMs - maxHeartbeatBehindMs) return false;
-    return heartbeatUnixS > (before.get(id)?.heartbeatUnixS ?? heartbeatUnixS);
+    const last = before.get(id);
+    if (last !== undefined) return heartbeatUnixS > last.heartbeatUnixS;
+    // A first heartbeat that is fresh only while a step of our clock is ignored must last until the second one.
+    const stepMs = this.#options.ignoredStepMs?.() ?? 0;
+    return heartbeatUnixS * 1000 >= nowUnixMs - stepMs - maxHeartbeatBehindMs;
   }
 }

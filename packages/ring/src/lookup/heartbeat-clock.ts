@@ -40,6 +40,12 @@ export class HeartbeatClock implements Clock {
     return nowUnixMs - this.#heldMs;
   }
 
+  /** The step forward of the wall clock that this clock still ignores, or 0. */
+  ignoredStepMs(): number {
+    this.unixMs();
+    return this.now() < this.#step.until ? Math.max(0, this.#step.ms) : 0;
+  }
+
   #advance(nowUnixMs: number): void {
     const now = this.real.now();
     const stepMs = Math.floor(nowUnixMs - this.#readAtUnixMs - (now - this.#readAt));

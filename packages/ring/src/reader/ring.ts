@@ -181,10 +181,11 @@ export class WatchedRing extends ViewReader implements Ring {
     const { maxHeartbeatBehindMs: toleranceMs } = config;
     const arrivals =
       toleranceMs === undefined ? undefined : new SeenHeartbeats(runtime.clock, toleranceMs);
-    const settings = { ...config, strategy, arrivals, pace };
-    const current = { view: RingView.of(RingDesc.empty, settings) };
     const { behindMs = () => 0 } = options.client;
     const clock = new HeartbeatClock(runtime.clock, behindMs, config.heartbeatTimeoutMs);
+    const ignoredStepMs = (): number => clock.ignoredStepMs();
+    const settings = { ...config, strategy, arrivals, pace, ignoredStepMs };
+    const current = { view: RingView.of(RingDesc.empty, settings) };
     super(() => current.view, clock);
     this.#heartbeatClock = clock;
     this.#current = current;
