@@ -80,10 +80,10 @@ export class NodeTcpSocket implements TcpSocket {
     this.#socket.write(bytes, (error) => done(error ?? this.#lost()));
   }
 
-  end(done: () => void): void {
+  end(done: () => void, needsInput: boolean = false): void {
     this.#socket.on('finish', done);
     // This call may come from a read. On Node.js 22 and 24, a TLS shutdown discards the records that the read has yet to decrypt.
-    if (this.isEncrypted && this.#hasReceived) afterIo(() => this.#socket.end());
+    if (needsInput && this.isEncrypted && this.#hasReceived) afterIo(() => this.#socket.end());
     else this.#socket.end();
   }
 

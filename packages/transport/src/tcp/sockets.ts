@@ -33,9 +33,9 @@ export interface TcpSocket {
   write(bytes: Uint8Array, done: (error: Error | undefined) => void): void;
   /**
    * Sends the end after all bytes written so far. `done` is called when it is out, and never if the connection breaks
-   * first.
+   * first. With `needsInput`, a TLS connection finishes its current read first, which delays the end in a busy process.
    */
-  end(done: () => void): void;
+  end(done: () => void, needsInput?: boolean): void;
   /** During `onEnd`: the error, if the end was really a reset. */
   resetError?(): Error | undefined;
   /** Closes the connection at once. Bytes that were not sent are lost. */

@@ -117,7 +117,7 @@ export class TcpStream implements ClosableStream {
       const end = new Deferred<void>();
       this.#writeEnd = end;
       this.flushPrefix();
-      if (this.#connected) this.#socket.end(() => end.resolve());
+      if (this.#connected) this.#socket.end(() => end.resolve(), !this.#disposed);
       else end.resolve();
     }
     return this.#writeEnd.promise;

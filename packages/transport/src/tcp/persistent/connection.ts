@@ -176,7 +176,7 @@ export class Connection {
     const bytes = this.#resentBytes + this.#sent.recentBytes(this.#context.runtime.clock.now());
     this.#socket.end(() => {
       if (bytes <= LINGER_ABOVE_BYTES && this.#context.isClosing()) this.destroy();
-    });
+    }, !this.#context.isClosing());
   }
 
   destroy(): void {
