@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { mkdir, rename, rm } from 'node:fs/promises';
 import { join, relative } from 'node:path';
-import { env } from 'node:process';
+import { env, pid } from 'node:process';
 import { pathToFileURL } from 'node:url';
 import type { Plugin } from 'esbuild';
 import { entryPointsOf } from '../../tools/packaging/workspace.ts';
@@ -73,10 +73,20 @@ export async function builtRelease(commit: string): Promise<string> {
   await using _lock = await MachineLock.take(`release ${commit}`);
   if (existsSync(checkout)) return checkout;
 
-  const partial = `${checkout}.partial`;
-  const archive = join(partial, 'source.tar');
-  await rm(partial, { recursive: true, force: true });
-  await mkdir(partial, { recursive: true });
+  // The lock does not reach into other network namespaces, so each process builds in a folder of its own.
+  const partial = `${checkout}.${pid}.partial`;
+  try {
+    await buildInto(partial, commit);
+    if (!existsSync(checkout)) await rename(partial, checkout);
+  } finally {
+    await rm(partial, { recursive: true, force: true });
+  }
+  return checkout;
+}
+
+async function buildInto(folder: string, commit: string): Promise<void> {
+  const archive = join(folder, 'source.tar');
+  await mkdir(folder, { recursive: true });
   await runCommand(['git', 'archive', '--output', archive, commit], REPOSITORY_DIR).catch(
     (cause) => {
       throw new HarnessError(
@@ -85,18 +95,13 @@ export async function builtRelease(commit: string): Promise<string> {
       );
     },
   );
-  await runCommand(['tar', '--extract', '--file', archive], partial);
+  await runCommand(['tar', '--extract', '--file', archive], folder);
   await rm(archive);
-  await runCommand([...PNPM, 'install', '--frozen-lockfile', '--prefer-offline'], partial);
+  await runCommand([...PNPM, 'install', '--frozen-lockfile', '--prefer-offline'], folder);
   // The optional peers of @ml/runtime form a cycle, in which pnpm finds no build order.
   for (const filters of [['@ml/runtime'], ['./packages/*', './apps/*', '!@ml/runtime']]) {
-    await runCommand(
-      [...PNPM, ...filters.map((one) => `--filter=${one}`), 'run', 'build'],
-      partial,
-    );
+    await runCommand([...PNPM, ...filters.map((one) => `--filter=${one}`), 'run', 'build'], folder);
   }
-  await rename(partial, checkout);
-  return checkout;
 }
 
 /**
