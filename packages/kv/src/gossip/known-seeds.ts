@@ -41,16 +41,12 @@ export class KnownSeeds {
   readonly #repairs = new Map<string, number>();
   /** The codecs of the values that the newcomer had before its first copy, as from a file. No gossip has spread those. */
   #ownCodecs: ReadonlySet<string> | undefined;
-  /** Whether a seed with `handOverUnknownCodecs` has sent its full state. Digests omit its values of unknown codecs. K-24 */
-  #hasOpaquePairs: boolean;
   /** The codecs that some seed has, according to its digests. */
   readonly #seedCodecs = new Set<string>();
 
   constructor(options: KnownSeedsOptions) {
     this.#options = options;
     this.#digests = new Digests(options.store);
-    // If the newcomer has this option, its seeds usually have it too, so its first full states bring those values.
-    this.#hasOpaquePairs = options.handOverUnknownCodecs;
   }
 
   /** Call it before a full state is merged. */
@@ -68,11 +64,7 @@ export class KnownSeeds {
     const answer = understandsDigests(seed) ? await exchanges.greet(SUMMARY_REQUEST) : undefined;
     const summary = answer && isSyncMessage(answer) ? decodeDigestMessage(answer) : undefined;
     if (summary !== undefined) this.#noteCodecs(summary);
-    if (summary === undefined || this.#lacksPartOf(summary)) {
-      await exchanges.pushPull();
-      this.#hasOpaquePairs ||= summary?.codecs.size === 0;
-      return;
-    }
+    if (summary === undefined || this.#lacksPartOf(summary)) return await exchanges.pushPull();
     // A write in flight must not delay the start. The background join comes to this seed again.
     const differing = this.#options.isStarting() ? [] : this.#codecsToRepair(summary);
     for (const id of differing) this.#repairs.set(id, (this.#repairs.get(id) ?? 0) + 1);
@@ -84,10 +76,14 @@ export class KnownSeeds {
       if (codecs.has(codecId) || digests.has(key)) this.#seedCodecs.add(codecId);
   }
 
-  /** If no seed has the codec of a value, nobody merges its changes, and each seed may have kept different ones. K-24 */
+  /**
+   * Whether to copy from a seed with `handOverUnknownCodecs`. Its digests omit the values that it cannot read, and nobody relays
+   * those, so each such seed may have kept different ones. K-24
+   */
   #needsOpaquePairs(): boolean {
-    const unmerged = this.#digests.byKey((id) => !this.#seedCodecs.has(id));
-    return !this.#hasOpaquePairs || unmerged.size > 0;
+    if (!this.#options.handOverUnknownCodecs) return true;
+    // A newcomer with this option usually has the same codecs as those seeds. A value whose codec no seed has shows otherwise.
+    return this.#digests.byKey((id) => !this.#seedCodecs.has(id)).size > 0;
   }
 
   /** Whether the seed has a ring, a key or the values of a codec that no full state has brought yet. */

@@ -177,6 +177,25 @@ test.each(SEEDS)(
   },
 );
 
+test.each(SEEDS)(
+  'a newcomer gets a value that only one server has kept (seed %i)',
+  async (seed) => {
+    const cluster = new TestCluster(seed);
+    const server = { handOverUnknownCodecs: true };
+    const [first] = await group(cluster, Array(11).fill(server));
+    const writer = await cluster.start(optionsOf(RARE));
+    await put(cluster, { client: writer.kv.client(rareCodec) }, 'key', 'name', 1);
+    const keeper = await cluster.start(optionsOf({ join: [writer.ip], ...server }));
+    await cluster.settle(writer.kv.shutdown());
+    // A server that has started keeps nothing of an unknown codec from a join.
+    await cluster.settle(keeper.kv.memberlist.join([first.ip]));
+    await cluster.runtime.runFor(3000);
+    const [node] = await add(cluster, RARE);
+    await cluster.settle(node.kv.joined());
+    expect(seen(node, 'key', 'name')).toBe(1);
+  },
+);
+
 test('decoding leaves out the tombstones that are known', () => {
   const decode = (json, known) =>
     mapCodec.decode(new TextEncoder().encode(JSON.stringify(json)), known);
