@@ -6,7 +6,7 @@ const OLD = '6f1d0c7be2a94c58a3b07d91e45f28c6';
 const NEXT = 'b83e5a19c7d2406f9e1b4c8a70d3f562';
 
 const WORKER = `
-  import { createServer } from 'node:net';
+  import { connect, createServer } from 'node:net';
   import { joinCluster } from '@ml/cluster';
   import { joinKv } from '@ml/kv/node';
   import { joinRing } from '@ml/ring';
@@ -20,6 +20,9 @@ const WORKER = `
     const ring = await joinRing({ kv, name: 'workers' });
     ring.runPerKey(['a'], () => void starts++);
   }
+  // Opens streams that never send a request.
+  if (role === 'overloaded')
+    setInterval(() => connect(7946, '10.0.0.1').on('error', () => {}).resume().write(Uint8Array.of(2)), 100);
   export const status = async () => ({
     reason: await member.ready({ timeoutMs: 1 }).catch(({ message }) => message),
     valuesWait: kv.waitingFor !== undefined,
@@ -63,6 +66,12 @@ test.each([
     expect(await after('20s')).toMatchObject({ reason: undefined, valuesWait: false, starts: 1 });
   },
 );
+
+test('a newcomer names overload as a cause, and joins when the seed accepts a stream', async () => {
+  const { after } = await deploy({ role: 'overloaded', gossip: { limits: { maxStreams: 1 } } }, {});
+  expect((await after('1s')).reason).toMatch(/refuses .*is overloaded/);
+  expect(await after('30s')).toMatchObject({ reason: undefined, valuesWait: false, members: 2 });
+});
 
 test.each([{ joinWaitMs: 30_000 }, { role: 'cluster', kv: { joinWaitMs: 30_000 } }])(
   '%j bounds the wait',

@@ -9,6 +9,7 @@ import type { Security } from './node-security.ts';
 /**
  * As `Transport.explainRefusal`, for a member with a secret or without TLS. A member shows two things to any stranger, and a
  * proxy without a backend shows neither: the certificate of its secret or, without one, its answer to an HTTP request.
+ * Neither shows the label, and a member that is over its limits cuts a join in the same way as one with another label.
  */
 export async function explainRefusal(
   to: Address,
@@ -16,12 +17,13 @@ export async function explainRefusal(
   signal: AbortSignal,
 ): Promise<string | undefined> {
   const own = security?.connectOptions(to);
-  if (own === undefined && (await answersInPlaintext(to, signal))) return 'it has another label';
+  if (own === undefined && (await answersInPlaintext(to, signal)))
+    return 'it has another label, or is overloaded';
   const certificate = await certificateAt(to, own, signal);
   if (own === undefined) return certificate && 'it has a secret, and this member presents none';
   if (certificate === 'untrusted') return 'it has another secret';
   if (certificate === 'trusted')
-    return "it has another label, or does not accept this member's first secret";
+    return "it has another label, does not accept this member's first secret, or is overloaded";
   return (await answersInPlaintext(to, signal)) ? 'it has no secret' : undefined;
 }
 
