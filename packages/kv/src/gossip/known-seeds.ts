@@ -41,12 +41,15 @@ export class KnownSeeds {
   readonly #repairs = new Map<string, number>();
   /** The codecs of the values that the newcomer had before its first copy, as from a file. No gossip has spread those. */
   #ownCodecs: ReadonlySet<string> | undefined;
+  /** Whether the newcomer, and all seeds that it has asked for digests, have `handOverUnknownCodecs`. */
+  #allHandOver: boolean;
   /** The codecs that some seed has, according to its digests. */
   readonly #seedCodecs = new Set<string>();
 
   constructor(options: KnownSeedsOptions) {
     this.#options = options;
     this.#digests = new Digests(options.store);
+    this.#allHandOver = options.handOverUnknownCodecs;
   }
 
   /** Call it before a full state is merged. */
@@ -72,6 +75,7 @@ export class KnownSeeds {
   }
 
   #noteCodecs({ codecs, digests }: DigestMessage): void {
+    this.#allHandOver &&= codecs.size === 0;
     for (const [key, { codecId }] of this.#options.store.entries())
       if (codecs.has(codecId) || digests.has(key)) this.#seedCodecs.add(codecId);
   }
@@ -81,8 +85,8 @@ export class KnownSeeds {
    * those, so each such seed may have kept different ones. K-24
    */
   #needsOpaquePairs(): boolean {
-    if (!this.#options.handOverUnknownCodecs) return true;
-    // A newcomer with this option usually has the same codecs as those seeds. A value whose codec no seed has shows otherwise.
+    if (!this.#allHandOver) return true;
+    // The first full states probably came from such seeds too. They suffice, unless the newcomer reads a value that no seed can merge.
     return this.#digests.byKey((id) => !this.#seedCodecs.has(id)).size > 0;
   }
 

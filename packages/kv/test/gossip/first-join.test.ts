@@ -196,6 +196,26 @@ test.each(SEEDS)(
   },
 );
 
+test('a new server among other members takes over what two old ones have kept', async () => {
+  const server = { handOverUnknownCodecs: true };
+  for (let seed = 1; seed <= 8; seed++) {
+    const cluster = new TestCluster(seed);
+    const others = await group(cluster, Array(7).fill({}));
+    const writer = await cluster.start(optionsOf(RARE));
+    await put(cluster, { client: writer.kv.client(rareCodec) }, 'key', 'name', 1);
+    const old = await group(cluster, Array(2).fill({ join: [writer.ip], ...server }));
+    await cluster.settle(writer.kv.shutdown());
+    for (const { kv } of old) await cluster.settle(kv.memberlist.join([others[0].ip]));
+    await cluster.runtime.runFor(3000);
+    const join = [...others, ...old].map(({ ip }) => ip);
+    // A server keeps such values only from the seeds that it contacts before it has started.
+    const next = await cluster.start(optionsOf({ join, fastJoinMinNodes: 9, ...server }));
+    for (const { kv } of old) await cluster.settle(kv.shutdown());
+    const node = await cluster.start(optionsOf({ join: [next.ip], ...RARE }));
+    expect(seen(node, 'key', 'name'), `seed ${seed}`).toBe(1);
+  }
+});
+
 test('decoding leaves out the tombstones that are known', () => {
   const decode = (json, known) =>
     mapCodec.decode(new TextEncoder().encode(JSON.stringify(json)), known);
