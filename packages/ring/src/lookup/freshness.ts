@@ -141,7 +141,8 @@ export class Freshness {
     if (heartbeatUnixS * 1000 >= nowUnixMs - maxHeartbeatBehindMs) return false;
     const last = before.get(id);
     if (last !== undefined) return heartbeatUnixS > last.heartbeatUnixS;
-    // A first heartbeat that is fresh only while a step of our clock is ignored must last until the second one.
+    // An old first heartbeat usually belongs to a crashed instance. But if our wall clock has just stepped forward, a running
+    // instance looks behind by that step. Count its heartbeat from its arrival, so that it stays healthy until the next one.
     const stepMs = this.#options.ignoredStepMs?.() ?? 0;
     return heartbeatUnixS * 1000 >= nowUnixMs - stepMs - maxHeartbeatBehindMs;
   }
