@@ -44,7 +44,7 @@ async function relay(count, options = {}) {
     await runtime.runFor(1000);
     expect(seen.rows - rows).toBe(5 * keys.length);
   };
-  return { runtime, seen, hang, warnings };
+  return { runtime, seen, hang, warnings, workers };
 }
 
 describe.each([1, 2, 3])('with the seed %i', (seed) => {
@@ -145,6 +145,26 @@ test('a task that advances between its pauses is stale after each', async () => 
   const { seen, hang } = await relay(2, { keys: ['a', 'b'] });
   for (const ms of [25_000, 25_000, 120_000]) await hang(ms);
   expect(seen.aborts).toEqual(Array.from({ length: 3 }, () => ['moved', true]));
+});
+
+test("a task that pauses its own process does not make its neighbours repeat their stand-ins' work", async () => {
+  const { runtime, seen } = await relay(3, {
+    savesBefore: () => true,
+    onRow: (offset, pause, key) => key === SHARDS[0] && offset % 60 === 0 && pause(15_000),
+  });
+  await runtime.runFor(180_000);
+  // Tasks that continued from their own positions would repeat about 1,000 rows.
+  expect(seen.repeated).toBeLessThanOrEqual(300);
+});
+
+test('a task that was paused twice in quick succession is stale after the next pause', async () => {
+  const { runtime, seen, hang, workers } = await relay(2, { keys: ['a', 'b'] });
+  runtime.timers.after(25_000, workers[0].pause());
+  await runtime.runFor(28_000);
+  await hang(6000);
+  const { repeated } = seen;
+  await hang(25_000);
+  expect(seen.repeated - repeated).toBeLessThanOrEqual(7);
 });
 
 test('a task that once paused its own process is stale after a later pause', async () => {

@@ -36,8 +36,8 @@ interface Run {
   takeovers: number;
   /** When its task last restarted from a checkpoint that was written during a pause. */
   resumedUnixMs: number;
-  /** Set if that checkpoint has led straight to another pause. Each further restart could then undo the work that causes them. */
-  ignoresPausesUntilUnixMs: number;
+  /** Set if that checkpoint has led straight to another pause. Until this time, the task's own work may be what causes them. */
+  mayCausePausesUntilUnixMs: number;
   /** Set from a pause until no stand-in has been found, or the task restarts. */
   check: Check | undefined;
 }
@@ -48,11 +48,19 @@ interface Check {
   readonly wokeUnixMs: number;
   /** Whether the task has worked for longer since its last checkpoint than a stand-in can have. */
   readonly isAhead: boolean;
+  /**
+   * Whether the task's own work may have caused the pause. Its stand-in would then hang in the same work, with a checkpoint
+   * that is newer but not further. So only a stand-in that answers can make the task stale.
+   */
+  readonly needsAnswer: boolean;
   /** By address. */
   readonly unanswered: Map<string, Peer>;
   questionsLeft: number;
   isStale: boolean;
-  /** Whether a stand-in's checkpoint has made the task stale, and not only its answer. */
+  /**
+   * Set when the task is found stale. True if the store has a checkpoint that was written since the pause began, from which the
+   * task will restart. False if a stand-in has only reported that it ran the task.
+   */
   isOvertaken?: boolean;
   /** The last write of a task that is ahead. It is repeated after the stand-in's last one, which would undo more work. */
   rewrite?: CheckpointWrite;
@@ -87,7 +95,7 @@ export class Pauses implements Disposable {
       inheritedUnixMs: 0,
       takeovers: 0,
       resumedUnixMs: Number.NEGATIVE_INFINITY,
-      ignoresPausesUntilUnixMs: Number.NEGATIVE_INFINITY,
+      mayCausePausesUntilUnixMs: Number.NEGATIVE_INFINITY,
       check: undefined,
     };
     return {
@@ -115,7 +123,8 @@ export class Pauses implements Disposable {
     const run = this.#asking.get(ticket);
     const check = run?.check;
     if (run === undefined || !check?.unanswered.delete(addr)) return;
-    if (this.#isOvertaken(run, check)) this.#markStale(run, check);
+    if (this.#isOvertaken(run, check) && (hasStoodIn || !check.needsAnswer))
+      this.#markStale(run, check);
     else if (hasStoodIn) {
       run.takeovers += 1;
       // The task's own work may cause the pauses, and would never end if each restarted it. So the gaps between restarts double.
@@ -135,7 +144,7 @@ export class Pauses implements Disposable {
     this.#noticePause();
     run.savedUnixMs = nowUnixMs;
     const { check } = run;
-    if (check === undefined) return write(nowUnixMs);
+    if (check === undefined || (check.needsAnswer && !check.isStale)) return write(nowUnixMs);
     const isOvertaken = this.#isOvertaken(run, check);
     if (check.isAhead) check.rewrite = write;
     if (isOvertaken) this.#markStale(run, check);
@@ -199,15 +208,17 @@ export class Pauses implements Disposable {
       if (pausedMs >= takeoverMs / 2 && !run.check?.isStale) {
         this.#endCheck(run);
         const isStuck = run.savedUnixMs - run.resumedUnixMs < takeoverMs / 2;
-        if (isStuck || pausedUnixMs < run.ignoresPausesUntilUnixMs) {
-          run.ignoresPausesUntilUnixMs = this.#awakeUnixMs + CALM_MS;
-          continue;
-        }
+        const needsAnswer = isStuck || pausedUnixMs < run.mayCausePausesUntilUnixMs;
+        if (needsAnswer) run.mayCausePausesUntilUnixMs = this.#awakeUnixMs + CALM_MS;
+        const isAhead = pausedUnixMs - run.savedUnixMs > pausedMs - takeoverMs;
+        // A stand-in that has yet to reach the work that blocks can answer, but a restart would repeat that work.
+        if (isStuck || (needsAnswer && isAhead)) continue;
         run.check = {
           ticket: context.holds.nextTicket(),
           pausedUnixMs,
           wokeUnixMs: this.#awakeUnixMs,
-          isAhead: pausedUnixMs - run.savedUnixMs > pausedMs - takeoverMs,
+          isAhead,
+          needsAnswer,
           unanswered: new Map(others.map((peer) => [peer.addr, peer])),
           questionsLeft: MAX_QUESTIONS,
           isStale: false,
