@@ -220,6 +220,26 @@ test('a task that deletes its checkpoint after a short pause is not restarted', 
   expect(runs).toBe(1);
 });
 
+test('a task that deletes its checkpoint between two blocking steps is not restarted', async () => {
+  const { runtime, grow } = cluster(1, { latencyMs: [1, 20] });
+  let runs = 0;
+  for (const { kv, ring } of await grow(2, { config: { numTokens: 8 } })) {
+    const offsets = kv.values({ prefix: 'offsets/' });
+    const task = async (key) => {
+      runs += 1;
+      await offsets.set(key, 1);
+      await sleep(kv.runtime, ROW_MS);
+      // As in synchronous work, the wall clock advances and no timer fires.
+      kv.runtime.setSkewMs(4000);
+      await offsets.delete(key);
+      kv.runtime.setSkewMs(6000);
+    };
+    ring.runPerKey(['report'], task, { handover: HANDOVER });
+  }
+  await runtime.runFor(30_000);
+  expect(runs).toBe(1);
+});
+
 describe('after a laptop has slept', () => {
   test.each([1, 3])('the owners among %i stay if only the wall clock has moved', async (count) => {
     const { grow, during } = cluster();

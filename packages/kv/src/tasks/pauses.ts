@@ -136,12 +136,14 @@ export class Pauses implements Disposable {
   /**
    * Makes a write of a plain value. A task that wakes can save before any answer arrives. Such a checkpoint is dated to the
    * start of the pause, so that it loses against a stand-in's on every member. It is skipped if the stand-in's has arrived.
+   * A delete is never backdated or skipped. It only marks the end of a pause, so that its tombstone is not taken for a stand-in's.
    */
-  write(key: string, write: CheckpointWrite): Promise<void> {
+  write(key: string, write: CheckpointWrite, kind: 'set' | 'delete'): Promise<void> {
     const nowUnixMs = this.#context.runtime.clock.unixMs();
     const run = this.#byCheckpoint.get(key);
     if (run === undefined) return write(nowUnixMs);
     this.#noticePause();
+    if (kind === 'delete') return write(nowUnixMs);
     run.savedUnixMs = nowUnixMs;
     const { check } = run;
     if (check === undefined || (check.needsAnswer && !check.isStale)) return write(nowUnixMs);

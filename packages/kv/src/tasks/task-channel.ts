@@ -46,7 +46,7 @@ export function openTaskChannel(
     },
     onLeft: (member) => handover.onLeft(member),
     hold: (request) => handover.pauses.hold(request),
-    stampWrite: (key, write) => handover.pauses.write(key, write),
+    stampWrite: (key, write, kind) => handover.pauses.write(key, write, kind),
     publish: (ring, report) => reports.publish(ring, report),
     list: (member, ring) => reports.list(member, ring),
     [Symbol.dispose]: () => {

@@ -118,7 +118,11 @@ export interface ValuesSource {
   /** The timestamp of each key's last value that a schema has refused. */
   readonly refused: Map<string, number>;
   /** Calls `write` with the timestamp for a new value: the time now, except for the checkpoint of a task after a pause. */
-  readonly stampWrite: (name: string, write: (unixMs: number) => Promise<void>) => Promise<void>;
+  readonly stampWrite: (
+    name: string,
+    write: (unixMs: number) => Promise<void>,
+    kind: 'set' | 'delete',
+  ) => Promise<void>;
   waitingFor(): string | undefined;
   /** Resolves when there is nothing to wait for. @throws {KvClosedError} */
   known(signal: AbortSignal | undefined): Promise<void>;
@@ -152,7 +156,9 @@ export class ValuesView<T> implements Values<T> {
     const saver = this.#saverFor('set', options);
     const { deletes, stampWrite, known } = this.#source;
     await known(options?.signal);
-    await stampWrite(name, (unixMs) => this.#put(name, json, after(deletes.get(name), unixMs)));
+    const put = (unixMs: number): Promise<void> =>
+      this.#put(name, json, after(deletes.get(name), unixMs));
+    await stampWrite(name, put, 'set');
     await saver?.flush(options?.signal);
   }
 
@@ -171,13 +177,13 @@ export class ValuesView<T> implements Values<T> {
   async delete(key: string, options?: WriteOptions): Promise<boolean> {
     const name = this.#nameOf('delete', key);
     const saver = this.#saverFor('delete', options);
-    const { deletes, runtime, known } = this.#source;
+    const { deletes, runtime, stampWrite, known } = this.#source;
     await known(options?.signal);
     const item = this.#table().get(name);
     const existed = item?.type === 'value';
     if (!existed && !isValueKey(name)) return false;
     const tombstone = { type: 'tombstone', updatedUnixMs: runtime.clock.unixMs() } as const;
-    if (existed) await this.#change((map) => map.delete(name));
+    if (existed) await stampWrite(name, () => this.#change((map) => map.delete(name)), 'delete');
     else if (saver === undefined) deletes.add(name, tombstone);
     // The file does not record pending deletes, so a durable delete needs its tombstone now.
     else if (item === undefined || supersedes(tombstone, item))
