@@ -72,6 +72,10 @@ function patchWaits(project: string) {
       )
       .replace(/await Promise.all\(\[start.*/, '$& const joinedAt = Date.now();'),
   );
+  // A lagging server could close an idle connection just as a request reused it.
+  patch('examples/cache/test/cache.test.ts', (released) =>
+    released.replace(/fetch\((`.*`)\)/, "fetch($1, { headers: { connection: 'close' } })"),
+  );
   // Their limits only catch a hang, and were too short for a busy machine.
   for (const name of ['cache', 'chat', 'once-a-night']) {
     patch(`examples/${name}/test/${name}.test.ts`, (released) =>

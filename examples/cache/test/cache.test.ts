@@ -48,7 +48,8 @@ test('three servers load each price once, and again only those that died with a 
     loaded.length = 0;
     const requests = servers.flatMap(({ url }) =>
       products.map(async (product) => {
-        const response = await fetch(`${url}/${product}`);
+        // A lagging server can close an idle connection just as a request reuses it.
+        const response = await fetch(`${url}/${product}`, { headers: { connection: 'close' } });
         expect(await response.text()).toBe(`${product} costs ${product.length}\n`);
       }),
     );
