@@ -1,15 +1,18 @@
 // A replica that takes commands over HTTP. Its argument has the options of joinCluster(); a store can be the options of a pool.
 import { once } from 'node:events';
-import { createServer } from 'node:http';
 import { json } from 'node:stream/consumers';
 import { promisify } from 'node:util';
 import { joinCluster } from '@ml/cluster';
 import { postgresStore } from '@ml/cluster/postgres';
-import pg from 'pg';
 
+// The tests of a full heap count on the size of this program. So pg is loaded only for PostgreSQL, and node:http is not
+// imported: on Node 24 that would also load an HTTP client.
+const { createServer } = process.getBuiltinModule('node:http');
 const options = JSON.parse(process.argv[2]);
-if (options.persist?.store.database)
+if (options.persist?.store.database) {
+  const { default: pg } = await import('pg');
   options.persist.store = postgresStore(new pg.Pool(options.persist.store));
+}
 const cluster = await joinCluster({ label: 'shop', host: '127.0.0.1', port: 0, ...options });
 const wait = { waitForReplicas: true };
 
