@@ -389,7 +389,7 @@ export class Membership {
 
   /** Queues a message about a member. It replaces the waiting one about the same member. */
   #spread(message: Alive | Suspect | Dead, done?: () => void): void {
-    const { broadcasts } = this.#context;
+    const { broadcasts, config } = this.#context;
     const broadcast = { name: message.node, bytes: encodeMessage(message) };
     this.#updates += 1;
     if (done !== undefined && this.#hasOthers()) {
@@ -398,6 +398,8 @@ export class Membership {
       broadcasts.queue(broadcast);
       done?.();
     }
+    // A message outlives a forgotten member while there is nobody to send it to.
+    broadcasts.prune(config.limits.maxMembers);
   }
 
   #hasOthers(): boolean {

@@ -80,6 +80,21 @@ test('fake members can fill the table only up to its limit', () => {
   expect(harness.rejected.filter((reason) => reason === 'member_limit')).toHaveLength(2501);
 });
 
+test('messages about forgotten members do not grow the queue beyond the limit of members', () => {
+  const limits = { ...gossipPresets.lan.limits, maxMembers: 4 };
+  const harness = new Harness({
+    config: { limits, probeIntervalMs: 1000, gossipToTheDeadMs: 3000 },
+  });
+  for (let i = 0; i < 20; i++) {
+    const node = `brief-${i}`;
+    // Nobody is left to gossip to, so the leave stays queued.
+    harness.receive(alive('b', 1, { node }), { type: 'dead', node, from: node, incarnation: 1 });
+    harness.advance(6000);
+  }
+  expect(harness.core.members({ all: true })).toHaveLength(1);
+  expect(harness.core.queuedBroadcasts).toBe(4);
+});
+
 test('all name conflicts are counted, but only one is logged per interval', () => {
   const harness = new Harness();
   harness.receive(alive('b'));
