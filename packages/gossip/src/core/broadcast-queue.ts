@@ -56,6 +56,11 @@ export class BroadcastQueue {
     return this.#entries.reduce((sum, { broadcast }) => sum + broadcast.bytes.length, 0);
   }
 
+  /** @internal */
+  names(): Iterable<string> {
+    return this.#byName.keys();
+  }
+
   queue(broadcast: Broadcast): void {
     const { name } = broadcast;
     const entry = { broadcast, id: this.#nextId++, transmits: 0, isReplaced: false };

@@ -389,7 +389,7 @@ export class Membership {
 
   /** Queues a message about a member. It replaces the waiting one about the same member. */
   #spread(message: Alive | Suspect | Dead, done?: () => void): void {
-    const { broadcasts, config } = this.#context;
+    const { broadcasts, config, members } = this.#context;
     const broadcast = { name: message.node, bytes: encodeMessage(message) };
     this.#updates += 1;
     if (done !== undefined && this.#hasOthers()) {
@@ -399,7 +399,8 @@ export class Membership {
       done?.();
     }
     // A message outlives a forgotten member while there is nobody to send it to.
-    broadcasts.prune(config.limits.maxMembers);
+    if (broadcasts.size <= config.limits.maxMembers) return;
+    for (const name of broadcasts.names()) if (!members.find(name)) broadcasts.drop(name);
   }
 
   #hasOthers(): boolean {

@@ -80,19 +80,43 @@ test('fake members can fill the table only up to its limit', () => {
   expect(harness.rejected.filter((reason) => reason === 'member_limit')).toHaveLength(2501);
 });
 
-test('messages about forgotten members do not grow the queue beyond the limit of members', () => {
-  const limits = { ...gossipPresets.lan.limits, maxMembers: 4 };
-  const harness = new Harness({
-    config: { limits, probeIntervalMs: 1000, gossipToTheDeadMs: 3000 },
-  });
-  for (let i = 0; i < 20; i++) {
-    const node = `brief-${i}`;
-    // Nobody is left to gossip to, so the leave stays queued.
-    harness.receive(alive('b', 1, { node }), { type: 'dead', node, from: node, incarnation: 1 });
-    harness.advance(6000);
+describe('messages about forgotten members', () => {
+  const maxMembers = 4;
+
+  /** A member that has seen `count` others come and go, with nobody left to tell of their leaves. */
+  function afterVisitors(count: number) {
+    const limits = { ...gossipPresets.lan.limits, maxMembers };
+    const harness = new Harness({
+      config: { limits, probeIntervalMs: 1000, gossipToTheDeadMs: 3000 },
+    });
+    harness.drainQueue();
+    for (let i = 0; i < count; i++) {
+      const node = `brief-${i}`;
+      harness.receive(alive('b', 1, { node }), { type: 'dead', node, from: node, incarnation: 1 });
+      harness.advance(6000);
+    }
+    expect(harness.core.members({ all: true })).toHaveLength(1);
+    return harness;
   }
-  expect(harness.core.members({ all: true })).toHaveLength(1);
-  expect(harness.core.queuedBroadcasts).toBe(4);
+
+  test('do not grow the queue beyond the limit of members', () => {
+    const sizes = Array.from({ length: 20 }, (_, i) => afterVisitors(i).core.queuedBroadcasts);
+    expect(Math.max(...sizes)).toBe(maxMembers);
+  });
+
+  test('make room for the leave of this member', () => {
+    const harness = afterVisitors(maxMembers);
+    const done = vi.fn();
+    harness.receive(alive('b'));
+    harness.run((core, now) => core.leave(now, done));
+    expect(done).not.toHaveBeenCalled();
+    harness.effects();
+    harness.receive(ping(1));
+    const { name } = harness.core.self;
+    expect(harness.sent().flatMap(({ messages }) => messages)).toContainEqual(
+      expect.objectContaining({ type: 'dead', node: name, from: name }),
+    );
+  });
 });
 
 test('all name conflicts are counted, but only one is logged per interval', () => {
