@@ -17,9 +17,9 @@ export class GossipTargets {
   readonly #context: CoreContext;
   readonly #membership: Membership;
   readonly #router: ZoneRouter;
-  /** {@link Membership.updates} and {@link Membership.joins} at the last round. */
+  /** {@link Membership.updates} and {@link Membership.aliveUpdates} at the last round. */
   #updates = 0;
-  #joins = 0;
+  #aliveUpdates = 0;
 
   constructor(context: CoreContext, membership: Membership) {
     this.#context = context;
@@ -35,21 +35,22 @@ export class GossipTargets {
    * Where members probe only their neighbour, membership updates take the same path, and skip suspects. A member that
    * missed a death would not find it by its own probes, and would wait for a push/pull.
    *
-   * Joins go to the neighbour too, since a member that missed one would leave the newcomer out of the cycle.
+   * Alive messages go to the neighbour too. A member that missed a join or a refutation would leave a live member out of
+   * the cycle.
    */
   choose(now: number, neighbours: number): readonly MemberEntry[] {
     const { config, members } = this.#context;
-    const { ownEntry, updates, joins } = this.#membership;
+    const { ownEntry, updates, aliveUpdates } = this.#membership;
     const { allows, isNear, preferred } = this.#router.route();
     const first = preferred !== undefined && this.#listens(now, preferred) ? [preferred] : [];
     const add = (entry: MemberEntry, limit: number): void => {
       if (entry !== ownEntry && first.length < limit && !first.includes(entry)) first.push(entry);
     };
     const hasUpdates = config.neighbourProbeIntervalMs > 0 && updates > this.#updates;
-    const hasJoins = config.newsAtOnce && joins > this.#joins;
+    const hasAlive = config.newsAtOnce && aliveUpdates > this.#aliveUpdates;
     this.#updates = updates;
-    this.#joins = joins;
-    if ((neighbours > 0 || hasUpdates || hasJoins) && ownEntry !== undefined) {
+    this.#aliveUpdates = aliveUpdates;
+    if ((neighbours > 0 || hasUpdates || hasAlive) && ownEntry !== undefined) {
       const passesOn: Filter = (entry) => isNear?.(entry) !== false && entry.state === 'alive';
       const next = members.after(ownEntry, hasUpdates ? passesOn : isNear);
       const firstAfterNext = (counts: Filter): MemberEntry =>

@@ -39,7 +39,7 @@ export class Membership {
   readonly #networks: readonly IpNetwork[];
   #isLeaving: boolean = false;
   #updates = 0;
-  #joins = 0;
+  #aliveUpdates = 0;
   /** The incarnation of the last accusation, if it was left standing. Each pull repeats it. */
   #unrefuted: number | undefined;
 
@@ -63,9 +63,9 @@ export class Membership {
     return this.#updates;
   }
 
-  /** How many of those were joins. */
-  get joins(): number {
-    return this.#joins;
+  /** How many of those were alive messages: joins, refutations and new metadata. */
+  get aliveUpdates(): number {
+    return this.#aliveUpdates;
   }
 
   /**
@@ -263,7 +263,6 @@ export class Membership {
     const suspectMs = now - (this.#suspicions.end(entry)?.startedAt ?? now);
     if (hasDatagrams && suspectMs > config.probeTimeoutMs) lateAcks.reprieve(now, message.node);
     this.#spread(message, done);
-    if (isGone(before.state)) this.#joins += 1;
     metrics.aliveMessages.inc();
     entry.identity = this.#context.identityOf(message);
     entry.incarnation = message.incarnation;
@@ -392,6 +391,7 @@ export class Membership {
     const { broadcasts, config, members } = this.#context;
     const broadcast = { name: message.node, bytes: encodeMessage(message) };
     this.#updates += 1;
+    if (message.type === 'alive') this.#aliveUpdates += 1;
     if (done !== undefined && this.#hasOthers()) {
       broadcasts.queue({ ...broadcast, finished: done });
     } else {
