@@ -40,6 +40,21 @@ test('Ctrl-C ends the wait for a reader, with an exit code that says so', async 
   expect(await shell(script)).toBe('130\n');
 });
 
+test.each([
+  ['ml-server', '"$SERVER" kv export'],
+  ['ml-sim', '"$SIM" run crash'],
+])('%s does not lose a Ctrl-C that arrives during its only write', async (_, command) => {
+  const preload = `const { write } = process.stdout;
+    process.stdout.write = function (text) {
+      process.kill(process.pid, "SIGINT");
+      this.write = write;
+      return this.write(text);
+    };`;
+  const script = `echo '${preload}' >preload.cjs; mkfifo pipe; exec 3<>pipe; head -c 65536 /dev/zero >&3
+    timeout 60 node --require ./preload.cjs ${command} >pipe; echo $?`;
+  expect(await shell(script)).toBe('130\n');
+});
+
 describe.each([
   ['ml-server', 'node "$SERVER" kv export'],
   ['ml-sim', 'node "$SIM" list'],

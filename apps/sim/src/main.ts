@@ -5,7 +5,6 @@ import { endOnSignalsAsInit } from './node-signals.ts';
 endOnSignalsAsInit();
 endWithReader(stdout);
 const interrupted = new AbortController();
-const interrupt = (): void => interrupted.abort();
 let signal: AbortSignal | undefined;
 // Loading takes long enough for a signal to arrive meanwhile.
 const { runCli } = await import('./cli/cli.ts');
@@ -20,11 +19,12 @@ process.exitCode = await runCli(process.argv.slice(2), {
   stderr: (text) => void stderr.write(text),
   showsProgress: stderr.isTTY === true,
 });
-// The output may still wait for a slow reader, and Ctrl-C must end that wait.
-process.off('SIGINT', interrupt);
+// The output may still wait for a slow reader, and Ctrl-C must end that wait. Removing the listener would drop a signal
+// that Node has yet to dispatch.
+interrupted.signal.onabort = () => process.kill(process.pid, 'SIGINT');
 
 /** Fires at the first Ctrl-C, which then does not end the process. */
 function firstInterrupt(): AbortSignal {
-  process.once('SIGINT', interrupt);
+  process.once('SIGINT', () => interrupted.abort());
   return interrupted.signal;
 }

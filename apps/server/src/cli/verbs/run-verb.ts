@@ -16,8 +16,7 @@ export async function runVerb({ verb, args, options }: ParsedVerb): Promise<numb
     token: tokenFile === undefined ? undefined : await readAdminToken(tokenFile),
   });
   const interrupted = new AbortController();
-  const stop = (): void => interrupted.abort();
-  process.once('SIGINT', stop);
+  process.once('SIGINT', () => interrupted.abort());
   try {
     return await verb.run({ api, args, options, terminal: terminalUntil(interrupted.signal) });
   } catch (error) {
@@ -25,8 +24,9 @@ export async function runVerb({ verb, args, options }: ParsedVerb): Promise<numb
     process.stderr.write(`${error.message}\n`);
     return exitCodes.failed;
   } finally {
-    process.off('SIGINT', stop);
     if (interrupted.signal.aborted) exitIfOutputWaits();
+    // From here on, Ctrl-C ends the process. Removing the listener would drop a signal that Node has yet to dispatch.
+    interrupted.signal.onabort = () => process.kill(process.pid, 'SIGINT');
   }
 }
 
