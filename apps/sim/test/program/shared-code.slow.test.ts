@@ -1,5 +1,6 @@
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
+import { rewriteModule } from '../../src/world/program/modules/esm-syntax.ts';
 import { Sources } from '../../src/world/program/modules/node-sources.ts';
 
 const sources = new Sources([], { isBundled: false });
@@ -11,6 +12,8 @@ test.each([
   'transport/src/tcp/open-transport.ts',
   'gossip/src/core/core.ts',
   'kv/src/store/store.ts',
+  // Its error messages mention Date.now().
+  'kv/src/codecs/lww-map.ts',
   'ring/src/lookup/view.ts',
   'cluster/src/connections/connection.ts',
 ])('all processes share one instance of %s', (file) => {
@@ -19,4 +22,13 @@ test.each([
 
 test('each process has its own instance of the code that reads clocks', () => {
   expect(isShared('runtime/src/node-runtime.ts')).toBe(false);
+});
+
+test.each([
+  ['export const now = () => Date.now();', true],
+  ['export const text = String(Math.random());', true],
+  ['export function later(f) { globalThis.setTimeout(f, 1); }', true],
+  ["/** As Date.now(). */ export const hint = 'use Date.now()';", false],
+])('whether %s reads the platform', (code, expected) => {
+  expect(rewriteModule(code).shape.callsAmbient).toBe(expected);
 });

@@ -31,6 +31,8 @@ export interface ModuleShape {
   readonly reassigned: ReadonlySet<number>;
   /** Whether it has a top-level `await`. */
   readonly isAsync: boolean;
+  /** Whether it calls a global timer, clock or source of randomness. */
+  readonly callsAmbient: boolean;
 }
 
 /** Replaces the text between two offsets. */
@@ -45,6 +47,7 @@ export const IMPORT_CALL = '__load';
 export const REWRITER_URL: string = import.meta.url;
 
 const OPTIONS = { ecmaVersion: 'latest', preserveParens: true } as const;
+const AMBIENT = /\b(set(Timeout|Interval|Immediate)|Date\.now|Math\.random)$/;
 
 /** CommonJS code whose `import()` calls go to the loader. */
 export function rewriteImportCalls(code: string): string {
@@ -68,6 +71,7 @@ export function rewriteModule(code: string): { text: string; shape: ModuleShape 
   const { edits, locals, imports } = declared;
   const reassigned = new Set<number>();
   let isAsync = false;
+  let callsAmbient = false;
   const awaits = (parents: readonly AnyNode[]): void => {
     isAsync ||= !parents.some(({ type }) => type.includes('Function'));
   };
@@ -84,6 +88,9 @@ export function rewriteModule(code: string): { text: string; shape: ModuleShape 
     AwaitExpression: (_node, _state, parents) => awaits(parents),
     ForOfStatement: (node, _state, parents) => node.await && awaits(parents),
     VariableDeclaration: ({ kind }, _state, parents) => kind === 'await using' && awaits(parents),
+    CallExpression: ({ callee }) => {
+      callsAmbient ||= AMBIENT.test(code.slice(callee.start, callee.end));
+    },
     ImportExpression: ({ start }) => edits.push([start, start + IMPORT_CALL.length, IMPORT_CALL]),
     MetaProperty: ({ meta, start, end }) =>
       meta.name === 'import' && edits.push([start, end, '__meta']),
@@ -100,7 +107,7 @@ export function rewriteModule(code: string): { text: string; shape: ModuleShape 
   return {
     text: `${head.join(' ')}\n${edited(code, edits)}\n}`,
     shape: {
-      ...{ exports, stars, jsonRequests, reassigned, isAsync },
+      ...{ exports, stars, jsonRequests, reassigned, isAsync, callsAmbient },
       requests: [...requests],
       imports: [...imports.values()],
     },

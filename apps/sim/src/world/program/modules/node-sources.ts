@@ -25,7 +25,6 @@ const OUR_CODECS = /^(@msgpack\/|@?protobufjs\b|long$)/;
  * and `node-native` has pure functions, which nearly all protocol code imports.
  */
 const NODE_EDGE = /[/\\]node[-.](?!(socket|native)\.)[^/\\]+$/;
-const AMBIENT = /\b(set(Timeout|Interval|Immediate)|Date\.now|Math\.random)\(/;
 const IMPORTABLE = /^(\.([cm]?[jt]s|[jt]sx|json|node))?$/;
 const LITERAL_REQUEST = /\b(?:require|import)\s*\(\s*['"`]([^'"`\n]+)['"`]/g;
 
@@ -85,8 +84,8 @@ export class Sources {
     if (known !== undefined) return known;
     this.#shared.set(path, false);
     if (!isOurs(path) || NODE_EDGE.test(path) || !isCode(path)) return false;
-    const { shape, source } = this.compiled(path);
-    if (shape === undefined || AMBIENT.test(source)) return false;
+    const { shape } = this.compiled(path);
+    if (shape === undefined || shape.callsAmbient) return false;
     const isShared = shape.requests.every((specifier) => {
       const { type, id } = this.resolve(specifier, path, 'import');
       if (type === 'builtin') return isPureModule(id) && id !== 'async_hooks';
