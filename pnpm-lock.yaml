@@ -1022,6 +1022,9 @@ importers:
       rate-limiter-flexible-5:
         specifier: npm:rate-limiter-flexible@5.0.0
         version: rate-limiter-flexible@5.0.0
+      rolldown:
+        specifier: 1.2.19
+        version: 1.2.19
       socket.io:
         specifier: 4.8.4
         version: 4.8.4
@@ -1087,6 +1090,9 @@ importers:
       fast-check:
         specifier: 'catalog:'
         version: 4.10.2
+      rolldown:
+        specifier: 1.2.19
+        version: 1.2.19
       typescript:
         specifier: 'catalog:'
         version: 7.0.2
@@ -1118,6 +1124,9 @@ importers:
       fast-check:
         specifier: 'catalog:'
         version: 4.10.2
+      rolldown:
+        specifier: 1.2.19
+        version: 1.2.19
       typescript:
         specifier: 'catalog:'
         version: 7.0.2
@@ -1161,6 +1170,9 @@ importers:
       protobufjs-7:
         specifier: npm:protobufjs@^7.5.0
         version: protobufjs@7.6.6
+      rolldown:
+        specifier: 1.2.19
+        version: 1.2.19
       typescript:
         specifier: 'catalog:'
         version: 7.0.2
@@ -1279,6 +1291,9 @@ importers:
       fast-check:
         specifier: 'catalog:'
         version: 4.10.2
+      rolldown:
+        specifier: 1.2.19
+        version: 1.2.19
       typescript:
         specifier: 'catalog:'
         version: 7.0.2

@@ -16,5 +16,5 @@ export default {
   // yaml's build for Node is CommonJS, which cannot be tree-shaken.
   platform: 'neutral',
   output: { ...chunks.output, sourcemap: false, comments: { legal: true, jsdoc: false } },
-  plugins: [{ name: 'licenses', writeBundle: copyLicenses }],
+  plugins: [...chunks.plugins, { name: 'licenses', writeBundle: copyLicenses }],
 };
