@@ -10,8 +10,11 @@ interface Manifest {
 }
 
 /** Our files, and the packages from outside this repository, that are loaded with a module of ours. Imports of types load nothing. */
-function loadedWith(entry: string): { outside: ReadonlySet<string>; files: readonly string[] } {
-  const files = new Set([sourceOf(entry)]);
+function loadedWith(...entries: string[]): {
+  outside: ReadonlySet<string>;
+  files: readonly string[];
+} {
+  const files = new Set(entries.map(sourceOf));
   const outside = new Set<string>();
   for (const file of files) {
     const text = readFileSync(file, 'utf8');
@@ -26,8 +29,9 @@ function loadedWith(entry: string): { outside: ReadonlySet<string>; files: reado
   return { outside, files: [...files].map((file) => file.replaceAll(sep, '/')) };
 }
 
-/** The source file of `@ml/kv` or `@ml/kv/wire`. */
+/** The source file of `@ml/kv` or `@ml/kv/wire`, or one of the apps. */
 function sourceOf(spec: string): string {
+  if (spec.startsWith('apps/')) return join(packages, '..', spec);
   const [, name = '', ...path] = spec.split('/');
   const folder = join(packages, name);
   const manifest: Manifest = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8'));
@@ -44,6 +48,22 @@ test('ringOf loads no networking and no other library', () => {
     [],
   );
   expect(outside).toEqual(new Set());
+});
+
+test.each([
+  ['a verb of ml-server', 'apps/server/src', 'main.ts', 'cli/verbs/run-verb.ts'],
+  ['ml-sim list', 'apps/sim/src', 'main.ts', 'cli/cli.ts', 'cli/list.ts'],
+])('%s loads no member, server or simulator', (_command, folder, ...entries) => {
+  const { outside, files } = loadedWith(...entries.map((file) => `${folder}/${file}`));
+  const loaded = new Set(files.flatMap((file) => /packages\/([^/]+)\/src/.exec(file)?.[1] ?? []));
+  expect(loaded).toEqual(new Set(['config', 'runtime']));
+  // The build of @ml/config contains what it needs of these.
+  expect(outside).toEqual(new Set(['yaml', 'zod']));
+  const own = files.filter((file) => file.includes(folder));
+  expect(own.filter((file) => /^import (?!type).*'zod'/m.test(readFileSync(file, 'utf8')))).toEqual(
+    [],
+  );
+  expect(own.length).toBeLessThan(50);
 });
 
 test.each(['config', 'dns-discovery', 'gossip', 'kv', 'metrics', 'ring', 'transport', 'wire'])(

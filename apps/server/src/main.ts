@@ -1,35 +1,36 @@
 import { stdout } from 'node:process';
-import { renderYaml } from '@ml/config';
 import { assertNever, MlError, redactSecrets } from '@ml/runtime';
 import { endWithReader } from '@ml/runtime/node';
-import { runAttach, runServiceDoctor } from './cli/attach.ts';
-import { type Command, exitCodeOf, readCommand } from './cli/command.ts';
-import { runDev } from './cli/dev.ts';
-import { runDoctor } from './cli/doctor.ts';
-import { exitAfterOutput, limitWaitForLog } from './cli/exit.ts';
-import { runServer } from './cli/run.ts';
-import { runVerb } from './cli/verbs/run-verb.ts';
-import { ConfigFileError, fetchEach } from './config/config-source.ts';
-import { serverSection } from './config/server-config.ts';
+import type { Command } from './cli/command.ts';
+import { exitAfterOutput, exitCodeOf, limitWaitForLog } from './cli/exit.ts';
+import { readVerb, withPlainDashes } from './cli/verbs/index.ts';
+import type { Fetched } from './config/config-source.ts';
 import type { Skipped } from './config/skipped.ts';
+import { errorText } from './contract/error-text.ts';
 import { printable } from './contract/printable.ts';
-import { errorText } from './member/logger.ts';
 import { buildInfo, versionText } from './member/version.ts';
 
 /** Runs a command line. Resolves to the exit code: 0 for success, 1 for a failure, 2 for a wrong command line. S-4 */
 async function main(argv: readonly string[]): Promise<number> {
   try {
-    return await run(readCommand(argv, process.env), argv);
+    return await run(readVerb(withPlainDashes(argv)) ?? (await read(argv)), argv);
   } catch (error) {
     process.stderr.write(failureText(error).replace(/[^\n\t]+/g, printable));
     return exitCodeOf(error);
   }
 }
 
+async function read(argv: readonly string[], fetched?: readonly Fetched[]): Promise<Command> {
+  return (await import('./cli/command.ts')).readCommand(argv, process.env, fetched);
+}
+
+/** Imports only the code of the command: loading the server takes several times as long as running a verb. */
 async function run(command: Command, argv: readonly string[]): Promise<number> {
   switch (command.type) {
-    case 'fetch':
-      return await run(readCommand(argv, process.env, await fetchEach(command.requests)), argv);
+    case 'fetch': {
+      const { fetchEach } = await import('./config/config-source.ts');
+      return await run(await read(argv, await fetchEach(command.requests)), argv);
+    }
     case 'help':
       stdout.write(command.text);
       return 0;
@@ -37,21 +38,21 @@ async function run(command: Command, argv: readonly string[]): Promise<number> {
       stdout.write(versionText(buildInfo(process.env)));
       return 0;
     case 'printConfig':
-      stdout.write(renderYaml(serverSection, command.config));
+      stdout.write(command.yaml);
       process.stderr.write(skippedText(command.skipped));
       return 0;
     case 'dev':
-      return limitWaitForLog(await runDev(command.dev));
+      return limitWaitForLog(await (await import('./cli/dev.ts')).runDev(command.dev));
     case 'verb':
-      return await runVerb(command.verb);
+      return await (await import('./cli/verbs/run-verb.ts')).runVerb(command.verb);
     case 'doctor':
-      return await runDoctor(command.doctor);
+      return await (await import('./cli/doctor.ts')).runDoctor(command.doctor);
     case 'attach':
-      return limitWaitForLog(await runAttach(command.call));
+      return limitWaitForLog(await (await import('./cli/attach.ts')).runAttach(command.call));
     case 'doctorService':
-      return await runServiceDoctor(command.call);
+      return await (await import('./cli/attach.ts')).runServiceDoctor(command.call);
     case 'run':
-      return limitWaitForLog(await runServer(command));
+      return limitWaitForLog(await (await import('./cli/run.ts')).runServer(command));
     default:
       return assertNever(command);
   }
@@ -69,7 +70,7 @@ function skippedText({ flags, keys, warnings }: Skipped): string {
 /** What is written to standard error. For a wrong flag the text must start as in the reference. S-4 */
 function failureText(error: unknown): string {
   const text = redactSecrets(error instanceof Error ? errorText(error) : String(error));
-  const isConfig = MlError.is(error, 'ML_CONFIG') || error instanceof ConfigFileError;
+  const isConfig = MlError.is(error, 'ML_CONFIG') || MlError.is(error, 'ML_SERVER_CONFIG_FILE');
   return isConfig && exitCodeOf(error) === 1 ? `failed parsing config: ${text}\n` : `${text}\n`;
 }
 

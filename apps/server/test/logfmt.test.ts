@@ -1,7 +1,8 @@
 import type { Logger } from '@ml/runtime';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import type { LogLevel } from '../src/config/server-config.ts';
-import { errorText, nodeLogger } from '../src/member/logger.ts';
+import { errorText } from '../src/contract/error-text.ts';
+import { nodeLogger } from '../src/member/logger.ts';
 
 function lines(level: LogLevel = 'debug'): {
   readonly written: string[];

@@ -7,6 +7,7 @@ import {
   option,
   type ParsedFlags,
   renderHelp,
+  renderYaml,
   type SectionOf,
   section,
 } from '@ml/config';
@@ -20,8 +21,13 @@ import type { ProductUrls } from '../watch/late-configs.ts';
 import { CONSOLE_USAGE, readConsoleConfig, splitAddresses } from './console-command.ts';
 import { isOn, productRequestsOf, readConfig, readFlags } from './read-config.ts';
 import { rootSection } from './root-section.ts';
-import { readVerb, unknownCommand, verbList } from './verbs/index.ts';
-import type { ParsedVerb } from './verbs/verb.ts';
+import {
+  readVerb,
+  unknownCommand,
+  type VerbCommand,
+  verbList,
+  withPlainDashes,
+} from './verbs/index.ts';
 
 /** What a command line asks for. */
 export type Command =
@@ -36,11 +42,10 @@ export type Command =
   /** The command can be read only with what these URLs answer. */
   | { readonly type: 'fetch'; readonly requests: readonly ProductRequest[] }
   | { readonly type: 'dev'; readonly dev: DevConfig }
-  | { readonly type: 'verb'; readonly verb: ParsedVerb }
+  | VerbCommand
   | { readonly type: 'doctor'; readonly doctor: DoctorCall }
   | { readonly type: 'attach' | 'doctorService'; readonly call: DoctorCall }
-  | { readonly type: 'printConfig'; readonly config: ServerConfig; readonly skipped: Skipped }
-  | { readonly type: 'help'; readonly text: string }
+  | { readonly type: 'printConfig'; readonly yaml: string; readonly skipped: Skipped }
   | { readonly type: 'version' };
 
 /** Reads the same configuration once more, with what the file holds now. @throws as {@link readCommand} */
@@ -146,23 +151,16 @@ export function readCommand(
   env: NodeJS.ProcessEnv,
   fetched: readonly Fetched[] = [],
 ): Command {
-  const argv = given.map((argument) => {
-    // Chats and word processors make one long dash of two.
-    const dashed = argument.replace(/^[–—]-?/, '-');
-    return /^--?h$/.test(dashed) ? '-help' : dashed;
-  });
+  const argv = withPlainDashes(given);
+  const verb = readVerb(argv);
+  if (verb !== undefined) return verb;
   if (argv[0] === 'help') argv[0] = '-help';
   if (argv[0] === 'dev') return readDevCommand(argv.slice(1));
   if (argv[0] === 'console') return readConsoleCommand(argv.slice(1), env);
   if (argv[0] === 'attach') return readAttachCommand('attach', argv.slice(1), env);
   if (argv[0] === 'doctor' && argv[1] === 'service')
     return readAttachCommand('doctorService', argv.slice(2), env);
-  if (argv[0] === 'doctor' && argv[1] !== 'cluster')
-    return readDoctorCommand(argv.slice(1), env, fetched);
-  const verb = readVerb(argv);
-  if (verb !== undefined) {
-    return typeof verb === 'string' ? { type: 'help', text: verb } : { type: 'verb', verb };
-  }
+  if (argv[0] === 'doctor') return readDoctorCommand(argv.slice(1), env, fetched);
   const [first = '-'] = argv;
   if (!first.startsWith('-')) throw unknownCommand(first);
   const flags = readFlags(argv);
@@ -173,7 +171,7 @@ export function readCommand(
   const files = new Map<string, string>();
   const read = (answers: readonly Fetched[]) => readConfig({ ...flags, files }, env, ...answers);
   const { isPrinted, config, knowledge, skipped } = read(fetched);
-  if (isPrinted) return { type: 'printConfig', config, skipped };
+  if (isPrinted) return { type: 'printConfig', yaml: renderYaml(serverSection, config), skipped };
   const readAgain = (): ServerConfig => readConfig(flags, env, ...fetched).config;
   const urls = { requests, fetched, fetch: fetchProductConfig, read };
   return { type: 'run', config, readAgain, knowledge, skipped, urls };
@@ -255,9 +253,4 @@ function asksForHelp(argv: readonly string[]): boolean {
 
 function doctorError(message: string): ConfigError {
   return new ConfigError([{ source: 'flag', message: `${message}\nSee ml-server doctor --help.` }]);
-}
-
-/** The exit code for an error: 2 for a wrong command line, 1 for anything else. S-4 */
-export function exitCodeOf(error: unknown): 1 | 2 {
-  return error instanceof ConfigError && error.usage ? 2 : 1;
 }

@@ -1,10 +1,16 @@
 import type { Writable } from 'node:stream';
 import { setImmediate as nextTurn } from 'node:timers/promises';
+import { ConfigError } from '@ml/config';
 
 /** How long a server that has stopped waits for the reader of its log. */
 const LOG_WAIT_MS = 5000;
 /** As a shell reports a process that SIGINT has ended. */
 const INTERRUPTED = 130;
+
+/** The exit code for an error: 2 for a wrong command line, 1 for anything else. S-4 */
+export function exitCodeOf(error: unknown): 1 | 2 {
+  return error instanceof ConfigError && error.usage ? 2 : 1;
+}
 
 /** Ends the process once its output is written. `process.exit()` alone drops what a pipe has not taken yet. */
 export async function exitAfterOutput(code: number): Promise<never> {

@@ -1,6 +1,6 @@
 import type { FastifyInstance } from 'fastify';
+import { errorText } from '../contract/error-text.ts';
 import { ProblemError } from '../contract/problem.ts';
-import { errorText } from '../member/logger.ts';
 import { apiRoutes } from './api/routes.ts';
 import { baseServer } from './base-server.ts';
 import type { HttpContext } from './context.ts';

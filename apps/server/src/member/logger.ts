@@ -1,6 +1,7 @@
 import { type Logger, redactSecrets } from '@ml/runtime';
 import { pino } from 'pino';
 import { LOG_LEVELS, type LogFormat, type LogLevel } from '../config/server-config.ts';
+import { errorText } from '../contract/error-text.ts';
 import { printable } from '../contract/printable.ts';
 
 /** A logger whose level can change while it is used. The change counts for its children too. */
@@ -78,18 +79,6 @@ function logfmtLogger(write: Write, bound: readonly string[] = []): Logger {
     error: at('error'),
     child: (fields) => logfmtLogger(write, [...bound, ...pairs(fields)]),
   };
-}
-
-/** The message of an error, followed by the messages of its causes that it does not contain. */
-export function errorText(error: Error): string {
-  const texts = [error.message];
-  let cause = error.cause;
-  for (let depth = 0; cause instanceof Error && depth < 4; depth++) {
-    const { message } = cause;
-    if (!texts.some((text) => text.includes(message))) texts.push(message);
-    cause = cause.cause;
-  }
-  return texts.join(': ');
 }
 
 function pairs(fields: object): string[] {

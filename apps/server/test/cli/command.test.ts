@@ -3,7 +3,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { ConfigError } from '@ml/config';
 import { afterAll, describe, expect, test } from 'vitest';
-import { type Command, exitCodeOf, readCommand } from '../../src/cli/command.ts';
+import { type Command, readCommand } from '../../src/cli/command.ts';
+import { exitCodeOf } from '../../src/cli/exit.ts';
 import { ConfigFileError } from '../../src/config/config-source.ts';
 import type { ServerConfig } from '../../src/config/server-config.ts';
 
@@ -17,7 +18,7 @@ function yamlFile(text: string): string {
 }
 
 function configOf(command: Command): ServerConfig {
-  if (command.type === 'run' || command.type === 'printConfig') return command.config;
+  if (command.type === 'run') return command.config;
   throw new TypeError(`${command.type} has no configuration`);
 }
 

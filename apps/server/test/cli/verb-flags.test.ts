@@ -5,8 +5,9 @@ import { readVerb } from '../../src/cli/verbs/index.ts';
 
 /** Runs a command line against a node that answers with an empty list. */
 async function run(line: string) {
-  const parsed = readVerb(line.split(' '));
-  if (typeof parsed !== 'object') throw new TypeError(`${line} is no verb`);
+  const command = readVerb(line.split(' '));
+  if (command?.type !== 'verb') throw new TypeError(`${line} is no verb`);
+  const parsed = command.verb;
   const warnings: string[] = [];
   const api = new ApiClient({ url: 'http://node', fetch: async () => Response.json([]) });
   const terminal = {

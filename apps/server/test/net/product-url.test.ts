@@ -5,7 +5,7 @@ import { fastify } from 'fastify';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { readCommand } from '../../src/cli/command.ts';
 import { fetchEach, type ProductRequest, readConfigFile } from '../../src/config/config-source.ts';
-import { errorText } from '../../src/member/logger.ts';
+import { errorText } from '../../src/contract/error-text.ts';
 
 const app = fastify({ forceCloseConnections: true });
 let url: string;

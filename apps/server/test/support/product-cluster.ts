@@ -304,8 +304,9 @@ export class ProductCluster implements AsyncDisposable {
     line: string | readonly string[],
     wait = (ms: number) => this.runFor(ms),
   ): Promise<{ code: number; text: string }> {
-    const parsed = readVerb(typeof line === 'string' ? line.split(' ') : line);
-    if (typeof parsed !== 'object') throw new TypeError(`${line} is no verb`);
+    const command = readVerb(typeof line === 'string' ? line.split(' ') : line);
+    if (command?.type !== 'verb') throw new TypeError(`${line} is no verb`);
+    const parsed = command.verb;
     const fetch = async (url: string | URL | Request, { body }: RequestInit = {}) => {
       const path = String(url).replace('http://node', '');
       const answer = await (typeof body === 'string'

@@ -1,7 +1,10 @@
+import { parse } from 'yaml';
 import { SimUsageError } from '../errors.ts';
 import { builtInNames, scenarioFile } from '../scenario/node-files.ts';
-import { readScenario } from '../scenario/scenario.ts';
 import type { Command } from './command.ts';
+
+/** That entry of a built-in scenario. Parsing and validating whole scenarios would take several times as long. */
+const DESCRIPTION = /^description:.*?(?=^\S)/ms;
 
 /** `ml-sim list`: lists the built-in scenarios. */
 export const listCommand: Command = {
@@ -15,9 +18,9 @@ export const listCommand: Command = {
     const names = builtInNames();
     const width = names.reduce((most, name) => Math.max(most, name.length), 0);
     for (const name of names) {
-      const { source, yaml } = scenarioFile(name);
-      const { text } = readScenario(source, yaml);
-      stdout(`${name.padEnd(width)}  ${text.description}\n`);
+      const [entry = ''] = DESCRIPTION.exec(scenarioFile(name).yaml) ?? [];
+      const { description } = parse(entry);
+      stdout(`${name.padEnd(width)}  ${description}\n`);
     }
     return 0;
   },

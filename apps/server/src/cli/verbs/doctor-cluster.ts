@@ -1,7 +1,7 @@
 import { redacted } from '../../contract/credentials.ts';
 import type { ClusterView } from '../../contract/schema/cluster.ts';
 import type { InstanceView, MemberView } from '../../contract/schema/instances.ts';
-import { examineCluster, type NodeView } from '../../doctor/cluster-doctor.ts';
+import type { NodeView } from '../../doctor/cluster-doctor.ts';
 import { type Check, diagnosisText } from '../../doctor/diagnosis.ts';
 import { type ApiClient, ApiError } from './api-client.ts';
 import { json } from './text.ts';
@@ -52,6 +52,7 @@ export const doctorCluster: Verb = {
       [...named, ...others].map((node) => [`${node.cluster.self} ${node.cluster.startedAt}`, node]),
     );
     const nodes = [...byName.values()];
+    const { examineCluster } = await import('../../doctor/cluster-doctor.ts');
     const examined = examineCluster(nodes);
     const { checks } = examined;
     const mute = unasked.find(({ result }) => result === 'wrong');

@@ -12,6 +12,7 @@ import { ringWait } from './ring-wait.ts';
 import { top } from './top.ts';
 import { type ParsedVerb, parseVerb, type Verb, verbHelp } from './verb.ts';
 
+// Scripts call the verbs again and again, and each call loads all these files. A verb imports a large module when it runs.
 const verbs: readonly Verb[] = [
   withoutRing(members),
   ringShow,
@@ -36,21 +37,31 @@ function withoutRing(verb: Verb): Verb {
   return { ...verb, run };
 }
 
-/**
- * What to do for a command line that begins with a verb, or the help to print. Undefined: it begins with none.
- * @throws {ConfigError}
- */
-export function readVerb(argv: readonly string[]): ParsedVerb | string | undefined {
+/** A verb to run, or a help to print. */
+export type VerbCommand =
+  | { readonly type: 'verb'; readonly verb: ParsedVerb }
+  | { readonly type: 'help'; readonly text: string };
+
+/** Chats and word processors make one long dash of two. This undoes that, and spells out `-h`. */
+export function withPlainDashes(argv: readonly string[]): string[] {
+  return argv.map((argument) => argument.replace(/^[–—]-?/, '-').replace(/^--?h$/, '-help'));
+}
+
+/** What to do for a command line that begins with a verb. Undefined: it begins with none. @throws {ConfigError} */
+export function readVerb(argv: readonly string[]): VerbCommand | undefined {
   const [first = '', second = ''] = argv;
   const verb = verbs.find(({ name }) => name === first || name === `${first} ${second}`);
   if (verb !== undefined) {
     const parsed = parseVerb(verb, argv.slice(verb.name.split(' ').length));
-    return parsed.options.help ? verbHelp(verb) : parsed;
+    return parsed.options.help
+      ? { type: 'help', text: verbHelp(verb) }
+      : { type: 'verb', verb: parsed };
   }
   const family = verbs.filter(({ name }) => name.startsWith(`${first} `));
-  if (first === '' || family.length === 0) return undefined;
+  // The other topics of doctor need a node's flags.
+  if (first === 'doctor' || family.length === 0) return undefined;
   const usage = `Usage:\n${verbList(family)}`;
-  if (second === '' || /^--?h(elp)?$/.test(second)) return usage;
+  if (second === '' || /^--?h(elp)?$/.test(second)) return { type: 'help', text: usage };
   const message = `${first} has no verb ${JSON.stringify(second)}\n${usage.trimEnd()}`;
   throw new ConfigError([{ source: 'flag', message }]);
 }

@@ -1,6 +1,5 @@
 import { readFile } from 'node:fs/promises';
 import { buffer } from 'node:stream/consumers';
-import { decodeValuesFile, planValuesImport } from '@ml/kv/wire';
 import { errorCode, errorMessage, isRecord } from '@ml/runtime';
 import { printable } from '../../contract/printable.ts';
 import type { StoreEntry } from '../../contract/schema/store.ts';
@@ -59,6 +58,7 @@ async function checked(
   path: string,
   values: ReadonlyMap<string, unknown>,
 ): Promise<readonly [string, unknown][]> {
+  const { planValuesImport } = await import('@ml/kv/wire');
   const stored = await api.get<readonly JsonValue[]>('/kv');
   const keys = await api.get<readonly StoreEntry[]>('/store');
   try {
@@ -74,6 +74,7 @@ async function checked(
 
 /** @throws {ApiError} */
 async function valuesIn(path: string): Promise<ReadonlyMap<string, unknown>> {
+  const { decodeValuesFile } = await import('@ml/kv/wire');
   let text = '';
   try {
     const bytes = await (path === '-' ? buffer(process.stdin) : readFile(path));

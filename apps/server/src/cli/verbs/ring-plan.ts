@@ -3,9 +3,8 @@ import { percent } from '../../contract/format.ts';
 import { printable } from '../../contract/printable.ts';
 import type { ClusterView } from '../../contract/schema/cluster.ts';
 import type { InstanceView } from '../../contract/schema/instances.ts';
-import { planRing, type RingPlan, zonesOf } from '../../verdicts/plan/ring-plan.ts';
-import { decodeTokens, holdersOf } from '../../verdicts/plan/token-table.ts';
-import { type Change, outcomeOf } from '../../verdicts/plan/what-if.ts';
+import type { RingPlan } from '../../verdicts/plan/ring-plan.ts';
+import type { Change } from '../../verdicts/plan/what-if.ts';
 import { json, lines, table } from './text.ts';
 import { exitCodes, type Verb } from './verb.ts';
 
@@ -23,6 +22,9 @@ export const ringPlan: Verb = {
     'zone           one more zone',
   ],
   run: async ({ api, terminal, args, options }) => {
+    const { planRing, zonesOf } = await import('../../verdicts/plan/ring-plan.ts');
+    const { decodeTokens, holdersOf } = await import('../../verdicts/plan/token-table.ts');
+    const { outcomeOf } = await import('../../verdicts/plan/what-if.ts');
     const { ring } = options;
     const cluster = await api.get<ClusterView>('/cluster', { ring });
     const instances = await api.get<readonly InstanceView[]>('/instances', { ring });
@@ -30,9 +32,8 @@ export const ringPlan: Verb = {
     if (cluster.ring.strategy === 'list') throw usageError('this ring places no keys');
     const now = planRing(holdersOf(instances, tokens), cluster.ring);
     const healthy = new Set(instances.filter((one) => one.healthy).map(({ id }) => id));
-    const { moved, coverage, shares } = outcomeOf(now, changeOf(args, now), (id) =>
-      healthy.has(id),
-    );
+    const change = changeOf(args, now, zonesOf(now));
+    const { moved, coverage, shares } = outcomeOf(now, change, (id) => healthy.has(id));
     const [lost, enough, all] = coverage;
     const rows = shares
       .slice(0, MAX_SHARES)
@@ -57,8 +58,8 @@ export const ringPlan: Verb = {
 };
 
 /** The change that the arguments name. @throws {ConfigError} */
-function changeOf([type, what = '', zone]: readonly string[], now: RingPlan): Change {
-  const zones = zonesOf(now);
+function changeOf(args: readonly string[], now: RingPlan, zones: readonly string[]): Change {
+  const [type, what = '', zone] = args;
   const isZone = (name: string): boolean => zones.includes(name);
   if (type === 'add') {
     const count = Number(what || '1');

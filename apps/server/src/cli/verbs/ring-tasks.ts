@@ -1,5 +1,6 @@
+import { MAX_TASKS_PER_PAGE } from '../../contract/constants.ts';
 import { grouped } from '../../contract/format.ts';
-import { MAX_TASKS_PER_PAGE, type TasksView } from '../../contract/schema/tasks.ts';
+import type { TasksView } from '../../contract/schema/tasks.ts';
 import {
   errorWords,
   keyWords,

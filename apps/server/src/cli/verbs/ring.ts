@@ -1,9 +1,9 @@
 import { parseDuration } from '@ml/config';
+import { KEY_HASHES } from '../../contract/constants.ts';
 import { hex } from '../../contract/format.ts';
 import type { ClusterView } from '../../contract/schema/cluster.ts';
-import { count } from '../../contract/schema/common.ts';
 import type { ForgetRequest, Forgotten, InstanceView } from '../../contract/schema/instances.ts';
-import { keyHashSchema, type OwnersView } from '../../contract/schema/owners.ts';
+import type { OwnersView } from '../../contract/schema/owners.ts';
 import { conflictOf, productFails } from '../../verdicts/ring-words.ts';
 import type { ApiClient } from './api-client.ts';
 import { ringText } from './ring-text.ts';
@@ -36,15 +36,15 @@ export const ringOwner: Verb = {
   name: 'ring owner',
   args: '<key>',
   summary: 'Show the replicas of a key',
-  details: ['Hashes:', keyHashSchema.options.join(', ')],
+  details: ['Hashes:', KEY_HASHES.join(', ')],
   options: ['hash', 'tenant', 'shard-size'],
   run: async ({ api, terminal, args, options }) => {
     const { ring, hash, tenant, 'shard-size': shardSize } = options;
-    if (!keyHashSchema.optional().safeParse(hash).success) {
-      const known = keyHashSchema.options.join(', ');
+    if (hash !== undefined && !KEY_HASHES.some((known) => known === hash)) {
+      const known = KEY_HASHES.join(', ');
       throw usageError(ringOwner, `--hash is ${JSON.stringify(hash)}; use one of ${known}`);
     }
-    if (!count.safeParse(Number(shardSize ?? 0)).success) {
+    if (!Number.isSafeInteger(Number(shardSize ?? 0)) || Number(shardSize) < 0) {
       throw usageError(
         ringOwner,
         `--shard-size is ${JSON.stringify(shardSize)}; use an integer of 0 or more`,

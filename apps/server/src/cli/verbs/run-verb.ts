@@ -9,6 +9,7 @@ const DEFAULT_URL = 'http://127.0.0.1:4040';
 
 /** Asks a running node, and resolves to the exit code. @throws {AdminTokenError} */
 export async function runVerb({ verb, args, options }: ParsedVerb): Promise<number> {
+  skipOptimisingFetch();
   const { ML_SERVER_URL: fromEnv } = process.env;
   const tokenFile = options['token-file'];
   const api = new ApiClient({
@@ -28,6 +29,15 @@ export async function runVerb({ verb, args, options }: ParsedVerb): Promise<numb
     // From here on, Ctrl-C ends the process. Removing the listener would drop a signal that Node has yet to dispatch.
     interrupted.signal.onabort = () => process.kill(process.pid, 'SIGINT');
   }
+}
+
+/** Node 20 optimises the WebAssembly of fetch's HTTP parser at the first response, which takes 100 ms of CPU time and 30 MiB. */
+function skipOptimisingFetch(): void {
+  if (!process.version.startsWith('v20.')) return;
+  const { setFlagsFromString } = process.getBuiltinModule('node:v8');
+  // This loads fetch first, since a changed flag invalidates the code cache of Node's own modules.
+  new Headers();
+  setFlagsFromString('--liftoff-only');
 }
 
 function terminalUntil(signal: AbortSignal): Terminal {

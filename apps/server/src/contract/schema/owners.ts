@@ -1,10 +1,11 @@
 import * as z from 'zod';
+import { KEY_HASHES } from '../constants.ts';
 import { assumed, count, type Described, token } from './common.ts';
 
 // ---- GET /owners?ring=&key=&hash=&tenant=, POST /owners ----
 
 export const keyHashSchema = z
-  .enum(['fnv1a-32', 'fnv1-32', 'tenant-labels', 'mimir-series', 'trace-id', 'block-id', 'token'])
+  .enum(KEY_HASHES)
   .describe(
     'How a key becomes a token. fnv1a-32, fnv1-32: the hash of its UTF-8 bytes. tenant-labels: the fnv1-32 hash of the tenant, then of the sorted labels, as Loki and Pyroscope place streams. mimir-series, trace-id: the same for a series of Mimir and a trace of Tempo. block-id: of the ULID of a block. token: the key is the token, as a decimal number or one with 0x.',
   );

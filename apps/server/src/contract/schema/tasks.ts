@@ -1,9 +1,6 @@
 import * as z from 'zod';
 import { count, type Described, unixMs } from './common.ts';
 
-/** The most tasks in one answer. */
-export const MAX_TASKS_PER_PAGE = 50_000;
-
 const states = z
   .record(z.string(), count)
   .describe(

@@ -1,5 +1,6 @@
 import * as z from 'zod';
-import { MAX_TASKS_PER_PAGE, tasksSchema } from '../../../contract/schema/tasks.ts';
+import { MAX_TASKS_PER_PAGE } from '../../../contract/constants.ts';
+import { tasksSchema } from '../../../contract/schema/tasks.ts';
 import { pageOf } from '../../../verdicts/task-summary.ts';
 import { type Endpoint, endpoint } from '../endpoint.ts';
 import { ringOf } from '../which-ring.ts';
