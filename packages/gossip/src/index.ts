@@ -1,4 +1,5 @@
 export { decodeZoneMeta, type ZoneRouting } from '@ml/wire';
+export type { Memberlist, SpreadOptions } from './api.ts';
 export { type Broadcast, BroadcastQueue } from './core/broadcast-queue.ts';
 export { retransmitLimit } from './core/formulas.ts';
 export type {
@@ -29,19 +30,15 @@ export type {
   SuspicionReason,
 } from './events.ts';
 export { type JoinAddress, parseJoinAddress } from './join/address.ts';
+export type { ResolveHost } from './join/join-addresses.ts';
 export {
   checkGossipConfig,
   createGossipMetrics,
   type LegacyMemberEvent,
   type LegacyMemberlist,
 } from './legacy/index.ts';
+export { createMemberlist } from './member/create-memberlist.ts';
 export { MemberPool } from './member/member-pool.ts';
-export {
-  createMemberlist,
-  type Memberlist,
-  type ResolveHost,
-  type SpreadOptions,
-} from './member/memberlist.ts';
 export type { MemberlistOptions } from './member/memberlist-options.ts';
 export { uniqueName } from './member/unique-name.ts';
 export type { GossipGauges, GossipMetrics, RejectReason } from './metrics.ts';

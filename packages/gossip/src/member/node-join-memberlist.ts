@@ -15,6 +15,7 @@ import { nodeRuntime } from '@ml/runtime/node';
 import type { Sender } from '@ml/transport';
 import { type ListenOptions, listenOptions } from '@ml/transport/node';
 import { toBytes } from '@ml/wire';
+import type { Memberlist } from '../api.ts';
 import type { Delegate } from '../delegate.ts';
 import { GossipConfigError, MemberlistClosedError } from '../errors.ts';
 import type { Member } from '../events.ts';
@@ -25,7 +26,7 @@ import { Seeds, seedLookups } from '../join/seeds.ts';
 import { type GossipConfig, withLanDefaults } from '../settings/config.ts';
 import type { NetworkOptions } from '../settings/keys.ts';
 import { Broadcaster, type BroadcastOptions } from './broadcaster.ts';
-import { createMemberlist, type Memberlist } from './memberlist.ts';
+import { createMemberlist } from './create-memberlist.ts';
 import { uniqueName } from './unique-name.ts';
 
 /** Options of {@link joinMemberlist}. All are optional. */

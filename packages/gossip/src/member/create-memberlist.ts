@@ -1,0 +1,160 @@
+import { asRegisterer, noMetrics } from '@ml/metrics';
+import {
+  Closer,
+  checkOptions,
+  isRecord,
+  LimitedLog,
+  type OptionNames,
+  optionRules,
+} from '@ml/runtime';
+import type { Transport } from '@ml/transport';
+import type { Memberlist } from '../api.ts';
+import { GossipCore } from '../core/core.ts';
+import { Driver } from '../driver/driver.ts';
+import { PeerConnections } from '../driver/peer-connections.ts';
+import { GossipConfigError } from '../errors.ts';
+import {
+  type AnyOptions,
+  currentOptions,
+  type LegacyMemberlist,
+  type OldOptions,
+  withOldEvents,
+} from '../legacy/index.ts';
+import {
+  createGossipMetrics,
+  type GossipGauges,
+  registerBehindGauge,
+  zoneRoutingMetrics,
+} from '../metrics.ts';
+import type { GossipConfig } from '../settings/config.ts';
+import {
+  checkGossipConfig,
+  warnOfTextSwitches,
+  warnOfUnknownSettings,
+} from '../settings/config-check.ts';
+import { ENCRYPTION_OVERHEAD_BYTES } from '../wire/encryption.ts';
+import { DEFAULT_WIRE_LIMITS } from '../wire/index.ts';
+import { CRC_BYTES } from '../wire/packet.ts';
+import { OpenMemberlist } from './memberlist.ts';
+import type { MemberlistOptions } from './memberlist-options.ts';
+
+/** Time between two log lines of one kind that other members can provoke. G-52 */
+const LOG_INTERVAL_MS = 10_000;
+
+const OPTIONS: OptionNames<MemberlistOptions> = {
+  name: true,
+  config: true,
+  runtime: true,
+  transport: true,
+  resolveHost: true,
+  metrics: true,
+  onEvent: optionRules.function,
+  pool: true,
+  joining: true,
+  eventLoop: true,
+  keyring: true,
+  delegate: true,
+  alive: true,
+  merge: true,
+  ping: true,
+  conflict: true,
+};
+
+/** @deprecated Use the current option names, and with them the current event types. */
+export function createMemberlist(options: OldOptions): Promise<LegacyMemberlist>;
+/**
+ * Starts a member, alone in its cluster until {@link Memberlist.join}. When it rejects, the transport is not closed.
+ * @throws {GossipConfigError | MetaTooLongError}
+ */
+export function createMemberlist(options: MemberlistOptions): Promise<Memberlist>;
+export async function createMemberlist(given: AnyOptions): Promise<Memberlist> {
+  checkDependencies(given);
+  const options = currentOptions(given);
+  const { name, transport, pool, onEvent, keyring, delegate, joining, eventLoop } = options;
+  checkOptions('createMemberlist', options, OPTIONS, options.runtime.log);
+  warnOfUnknownSettings(options.config, options.runtime.log);
+  checkGossipConfig(options.config);
+  warnOfTextSwitches(options.config, options.runtime.log);
+  // Copied so that the configs of all simulated members share one hidden class. On Node 20, the result of
+  // `{ ...preset, label }` has its own, which makes every read of a setting slow.
+  const config = { ...options.config };
+  checkIdentity(name, transport);
+  const closer = new Closer('a memberlist');
+  let gauges: GossipGauges | undefined;
+  const registerer = asRegisterer(options.metrics ?? noMetrics);
+  const metrics = {
+    ...createGossipMetrics(registerer, () => gauges, closer.signal),
+    ...(config.zoneRouting && { zoneRouting: zoneRoutingMetrics(registerer) }),
+  };
+  const { clock, timers, random } = options.runtime;
+  const log = options.runtime.log.child({ component: 'memberlist' });
+  const runtime = { clock, timers, random, log };
+  const limitedLog = new LimitedLog(runtime, { intervalMs: LOG_INTERVAL_MS });
+  const peers = new PeerConnections(transport, { name, label: config.label }, joining);
+  const core = new GossipCore({
+    name,
+    address: transport.advertised,
+    ip: transport.advertisedIp,
+    config,
+    maxPacketBytes: packetBytesOf(config, transport) - (keyring ? ENCRYPTION_OVERHEAD_BYTES : 0),
+    hasDatagrams: transport.network === 'hashicorp',
+    random: random.fork('memberlist'),
+    log: limitedLog,
+    metrics,
+    delegates: options,
+    keepsConnections: transport.connections !== undefined,
+    heardAt: (address, member) => peers.heardAt(address, member),
+    isFailing: (address) => transport.isFailing?.(address) === true,
+    liveness: (address, member) => peers.liveness(address, member),
+    isBehind: (address) => driver.lag.isBehind && !peers.isWatchedByTransport(address),
+    pool,
+  });
+  gauges = core;
+  const parts = { name, core, config, runtime, transport, metrics, limitedLog, onEvent, closer };
+  const driver: Driver = new Driver({ keyring, peers, delegate, joining, eventLoop, ...parts });
+  registerBehindGauge(registerer, () => driver.lag.behindMs, closer.signal);
+  joining?.attach?.({
+    address: transport.advertised,
+    identify: (to, timeoutMs) => driver.exchanges.identify(to, timeoutMs),
+    explainRefusal: async (by, signal) => await transport.explainRefusal?.(by, signal),
+    addressHolder: () => core.addressHolder,
+  });
+  try {
+    await driver.start();
+  } catch (error) {
+    await closer.close();
+    throw error;
+  }
+  return withOldEvents(new OpenMemberlist(options, core, driver), given);
+}
+
+/** As in memberlist, the checksum comes on top of the transport's size. A size that was set for an MTU includes it. G-15 */
+function packetBytesOf({ maxPacketBytes }: GossipConfig, transport: Transport): number {
+  return maxPacketBytes === undefined ? transport.maxPacketBytes : maxPacketBytes - CRC_BYTES;
+}
+
+function checkDependencies({ runtime, transport }: AnyOptions): void {
+  const rules = {
+    runtime: optionRules.runtime,
+    transport: [isRecord, 'the result of await listen()'],
+  };
+  checkOptions('createMemberlist', { runtime, transport }, rules, {
+    refuse: (message) => new GossipConfigError([message]),
+    requiresAll: true,
+  });
+}
+
+function checkIdentity(name: string, transport: Transport): void {
+  const errors: string[] = [];
+  const { maxNameBytes } = DEFAULT_WIRE_LIMITS;
+  const nameBytes = new TextEncoder().encode(name).length;
+  if (nameBytes === 0 || nameBytes > maxNameBytes) {
+    errors.push(`the name of the member has ${nameBytes} bytes: use 1 to ${maxNameBytes}`);
+  }
+  if (/\p{Surrogate}/u.test(name)) errors.push('the name of the member is not valid Unicode');
+  const ipBytes = transport.advertisedIp.length;
+  if (ipBytes !== 4 && ipBytes !== 16) {
+    errors.push(`the transport advertises an IP of ${ipBytes} bytes: it must have 4 or 16`);
+  }
+  if (errors.length > 0) throw new GossipConfigError(errors);
+}
