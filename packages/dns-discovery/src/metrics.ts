@@ -1,4 +1,4 @@
-import type { Counter, Gauge, Registerer } from '@ml/metrics';
+import { type Counter, type Gauge, type Registerer, withMetricPrefix } from '@ml/metrics';
 
 /** The counters of a {@link DnsProvider}. They have the names of dskit, without its prefix and its label `name`. D-11 */
 export interface DnsMetrics {
@@ -12,7 +12,8 @@ export function registerDnsMetrics(
   results: (gauge: Gauge<'addr'>) => void,
   signal: AbortSignal | undefined,
 ): DnsMetrics {
-  registerer.gauge({
+  // The wrapper limits `reset` to this provider's series. Without it, each provider would delete those of the others.
+  withMetricPrefix(registerer, '').gauge({
     name: 'dns_provider_results',
     aggregator: 'max',
     help: 'Addresses of each entry: those of its last lookup, or earlier ones that are kept.',

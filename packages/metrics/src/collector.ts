@@ -1,6 +1,6 @@
 import type { Aggregator, Labels } from './registerer.ts';
 import type { Registration } from './same-spec.ts';
-import { SeriesTable } from './series-table.ts';
+import { type SeriesTable, tableAmong } from './series-table.ts';
 
 /** Marks a collector, also for other copies of this package in the same process. */
 const BRAND = Symbol.for('@ml/metrics/collector/1');
@@ -22,7 +22,7 @@ export class Collector {
   readonly type: Registration['type'];
   readonly aggregator: Aggregator;
   readonly spec: Registration;
-  readonly #byCluster = new Map<string, SeriesTable>();
+  readonly #byCluster = new Map<string, SeriesTable[]>();
 
   constructor(spec: Registration, help: string, aggregator: Aggregator = 'sum') {
     this.aggregator = aggregator;
@@ -37,29 +37,30 @@ export class Collector {
     return BRAND in metric;
   }
 
-  /** The series of the cluster with this label. */
-  of(cluster: string): SeriesTable {
-    const table = this.#byCluster.get(cluster) ?? new SeriesTable(this.spec, 'registry');
-    this.#byCluster.set(cluster, table);
-    return table;
+  /** The series of the cluster with this label. Older copies of this package pass no `spec`. */
+  of(cluster: string, spec: Registration = this.spec): SeriesTable {
+    const tables = this.#byCluster.get(cluster) ?? [];
+    this.#byCluster.set(cluster, tables);
+    return tableAmong(tables, spec, 'registry');
   }
 
   async get(): Promise<object> {
     const { name, help, type, aggregator } = this;
     // Awaited, so that an async `collect` that rejects fails the scrape, and not the process.
-    const collects = [...this.#byCluster.values()].flatMap((table) => [...table.collects]);
+    const collects = [...this.#byCluster.values()].flat().flatMap((table) => [...table.collects]);
     await Promise.all(collects.map(async (collect) => collect()));
     const isShared = this.#byCluster.size > 1;
-    const values = [...this.#byCluster].flatMap(([cluster, table]) =>
-      samplesOf(table, isShared && cluster !== '' ? { cluster_label: cluster } : {}),
-    );
+    const values = [...this.#byCluster].flatMap(([cluster, tables]) => {
+      const extra = isShared && cluster !== '' ? { cluster_label: cluster } : {};
+      return tables.flatMap((table) => samplesOf(table, extra));
+    });
     return { help, name, type, values, aggregator };
   }
 
   /** For prom-client's `resetMetrics()`. A gauge shows a state, which that does not change, and may never be set again. */
   reset(): void {
     if (this.type === 'gauge') return;
-    for (const table of this.#byCluster.values()) table.reset();
+    for (const table of [...this.#byCluster.values()].flat()) table.reset();
   }
 }
 

@@ -1,7 +1,7 @@
 import { callHandler } from '@ml/runtime';
 import type { FullRegisterer } from './registerer.ts';
 import { checkNames, checkSame, type Registration } from './same-spec.ts';
-import { type Series, SeriesTable, tableRegisterer } from './series-table.ts';
+import { type Series, type SeriesTable, tableAmong, tableRegisterer } from './series-table.ts';
 import { sorted } from './sorted.ts';
 
 /** Label values of one series. */
@@ -29,26 +29,31 @@ export interface MemoryMetrics extends FullRegisterer {
   names(): readonly string[];
 }
 
+interface Metric {
+  readonly spec: Registration;
+  readonly tables: SeriesTable[];
+  readonly failures: unknown[];
+}
+
 /** A registerer that keeps its metrics in memory. It has the same rules as the one for prom-client. */
 export function memoryMetrics(): MemoryMetrics {
-  const metrics = new Map<string, { readonly table: SeriesTable; readonly failures: unknown[] }>();
+  const metrics = new Map<string, Metric>();
   const register = (spec: Registration): SeriesTable => {
     checkNames(spec);
-    const known = metrics.get(spec.name);
-    if (known !== undefined) checkSame(known.table.spec, spec);
-    const metric = known ?? { table: new SeriesTable(spec, 'memory'), failures: [] };
+    const metric = metrics.get(spec.name) ?? { spec, tables: [], failures: [] };
+    checkSame(metric.spec, spec);
     metrics.set(spec.name, metric);
-    return metric.table;
+    return tableAmong(metric.tables, spec, 'memory');
   };
   const series = (name: string): readonly Series[] => {
     const metric = metrics.get(name);
     if (metric === undefined) return [];
-    const { table, failures } = metric;
+    const { tables, failures } = metric;
     // The rejection of an async `collect` comes too late for its read, so the next one throws it.
-    for (const collect of table.collects)
+    for (const collect of tables.flatMap((table) => [...table.collects]))
       callHandler(collect, (error) => void failures.push(error));
     if (failures.length > 0) throw failures.splice(0)[0];
-    return table.all();
+    return tables.flatMap((table) => table.all());
   };
   return {
     ...tableRegisterer(register),

@@ -12,11 +12,12 @@ import type {
   Registerer,
 } from './registerer.ts';
 import { asRegisterer, type PromRegistry } from './registry.ts';
+import type { PassedSpec } from './same-spec.ts';
 import { startTimer, type Timed } from './timer.ts';
 
 /**
- * A registerer that prepends `prefix` to metric names, and adds labels with constant values. Registerers with the same
- * label names share their metrics, as in `ring_members{name="a"}` and `ring_members{name="b"}`. `reset` of a gauge
+ * A registerer that prepends `prefix` to metric names, and adds labels with constant values. Registerers share
+ * their metrics, as in `ring_members{name="a"}` and `ring_members{name="b"}`, also with one that adds no label. `reset` of a gauge
  * deletes only the series that were made through this registerer. If a metric has a label of its own with the name of a
  * constant one, its own gets the prefix `exported_`, as in Prometheus.
  */
@@ -28,10 +29,11 @@ export function withMetricPrefix(
   const inner = asRegisterer(metrics);
   const constLabels = { ...labels };
   const names = Object.keys(constLabels);
-  const lower = <L extends string>(spec: MetricSpec<L>): MetricSpec<string> => ({
+  const lower = (spec: PassedSpec): PassedSpec => ({
     name: prefix + spec.name,
     help: spec.help,
     labels: [...names, ...(spec.labels ?? []).map((label) => freeName(label, constLabels))],
+    ownLabels: spec.ownLabels ?? spec.labels ?? [],
   });
   return {
     counter: (spec) => wrapCounter(inner.counter(lower(spec)), labellerOf(spec, constLabels)),

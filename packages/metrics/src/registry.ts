@@ -46,7 +46,7 @@ function isRegistry(value: unknown): value is PromRegistry {
 /** All state is in the registry, so `registry.clear()` forgets it. */
 function registryRegisterer(registry: PromRegistry, cluster: string): Registerer {
   const registerer = tableRegisterer((spec, help, aggregator) =>
-    collectorOf(registry, spec, { help, aggregator }).of(cluster),
+    collectorOf(registry, spec, { help, aggregator }).of(cluster, spec),
   );
   return Object.defineProperty(registerer, REGISTRY, { value: registry });
 }

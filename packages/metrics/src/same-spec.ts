@@ -1,11 +1,17 @@
 import { MetricError } from './errors.ts';
+import type { MetricSpec } from './registerer.ts';
 import { sorted } from './sorted.ts';
+
+/** A metric as `withMetricPrefix()` passes it on. Registerers of other libraries ignore `ownLabels`. */
+export type PassedSpec = MetricSpec<string> & Pick<Registration, 'ownLabels'>;
 
 /** What has to be the same when a metric is registered twice. */
 export interface Registration {
   readonly name: string;
   readonly type: 'counter' | 'gauge' | 'histogram';
   readonly labels: readonly string[];
+  /** The labels without the constant ones of `withMetricPrefix()`. Undefined in older copies of this package. */
+  readonly ownLabels?: readonly string[];
   readonly buckets?: readonly number[] | undefined;
 }
 
@@ -27,10 +33,21 @@ export function checkNames(spec: Registration): void {
   }
 }
 
-/** Throws a {@link MetricError} unless both are the same metric. The order of the labels does not matter. */
+/** Whether two lists have the same labels, in any order. */
+export function areSameLabels(a: readonly string[], b: readonly string[]): boolean {
+  return String(sorted(a)) === String(sorted(b));
+}
+
+/**
+ * Throws a {@link MetricError} unless both are the same metric. Their constant labels may differ: Prometheus reads a
+ * missing label as empty.
+ */
 export function checkSame(known: Registration, asked: Registration): void {
   const describe = (r: Registration): string => `${r.type}{${sorted(r.labels).join(',')}}`;
-  if (describe(known) !== describe(asked)) {
+  const fits =
+    areSameLabels(known.labels, asked.labels) ||
+    (known.ownLabels && asked.ownLabels && areSameLabels(known.ownLabels, asked.ownLabels));
+  if (known.type !== asked.type || !fits) {
     throw new MetricError(
       `metric ${asked.name} is registered as ${describe(known)}, not as ${describe(asked)}`,
     );

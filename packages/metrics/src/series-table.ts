@@ -8,7 +8,13 @@ import type {
   FullRegisterer,
   Labels,
 } from './registerer.ts';
-import { checkAmount, checkLabels, type Registration } from './same-spec.ts';
+import {
+  areSameLabels,
+  checkAmount,
+  checkLabels,
+  type PassedSpec,
+  type Registration,
+} from './same-spec.ts';
 import { startTimer } from './timer.ts';
 
 /** The default buckets of the Prometheus clients. */
@@ -40,13 +46,17 @@ interface Handles {
 export function tableRegisterer(
   tableOf: (spec: Registration, help: string, aggregator?: Aggregator) => SeriesTable,
 ): FullRegisterer {
+  const registration = (type: Registration['type'], spec: PassedSpec): Registration => {
+    const { name, labels = [], ownLabels = labels } = spec;
+    return { name, type, labels, ownLabels };
+  };
   return {
-    counter: ({ name, help, labels = [] }) =>
-      tableOf({ name, type: 'counter', labels }, help).handle(),
-    histogram: ({ name, help, labels = [], buckets }) =>
-      tableOf({ name, type: 'histogram', labels, buckets }, help).handle(),
-    gauge: ({ name, help, labels = [], collect, signal, aggregator }) => {
-      const table = tableOf({ name, type: 'gauge', labels }, help, aggregator);
+    counter: (spec) => tableOf(registration('counter', spec), spec.help).handle(),
+    histogram: (spec) =>
+      tableOf({ buckets: spec.buckets, ...registration('histogram', spec) }, spec.help).handle(),
+    gauge: (spec) => {
+      const { help, collect, signal, aggregator } = spec;
+      const table = tableOf(registration('gauge', spec), help, aggregator);
       const gauge = table.handle();
       if (collect) {
         const run = (): void => collect(gauge);
@@ -58,7 +68,19 @@ export function tableRegisterer(
   };
 }
 
-/** The series of one metric. */
+/** Finds the table with the labels of `spec` among those of one metric, or adds it. */
+export function tableAmong(
+  tables: SeriesTable[],
+  spec: Registration,
+  place: 'memory' | 'registry',
+): SeriesTable {
+  const known = tables.find((table) => areSameLabels(table.spec.labels, spec.labels));
+  const table = known ?? new SeriesTable(spec, place);
+  if (known === undefined) tables.push(table);
+  return table;
+}
+
+/** The series of one metric that have the same label names. */
 export class SeriesTable {
   /** Called before each read. */
   readonly collects: Set<() => void> = new Set();

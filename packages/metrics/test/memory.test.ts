@@ -71,6 +71,22 @@ describe('withMetricPrefix', () => {
     ]);
   });
 
+  test('constant labels may differ between registerers of one metric, but its own labels may not', () => {
+    const metrics = memoryMetrics();
+    const spec = { name: 'members', help: 'h', labels: ['state'] };
+    const named = withMetricPrefix(metrics, '', { name: 'a' });
+    const zoned = withMetricPrefix(named, '', { zone: 'z' });
+    for (const [at, registerer] of [named, metrics, zoned].entries())
+      registerer.gauge(spec).labels({ state: 'up' }).set(at);
+    expect(metrics.series('members')).toEqual([
+      { labels: { name: 'a', state: 'up' }, value: 0 },
+      { labels: { state: 'up' }, value: 1 },
+      { labels: { name: 'a', zone: 'z', state: 'up' }, value: 2 },
+    ]);
+    expect(() => named.gauge({ ...spec, labels: [] })).toThrow(MetricError);
+    expect(() => named.counter(spec)).toThrow(MetricError);
+  });
+
   test('reset deletes only the series with its own constant labels', () => {
     const metrics = memoryMetrics();
     const [a, b] = ['a', 'b'].map((name) =>
