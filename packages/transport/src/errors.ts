@@ -53,7 +53,12 @@ export type DialFailure =
   // No longer produced; programs may still name it.
   | 'limit';
 
-/** A stream could not be opened, or a packet not sent. Expected while members join and leave. */
+/**
+ * A stream could not be opened, or a packet not sent. Expected while members join and leave.
+ *
+ * The `cause` is a `TimeoutError` only if the other side has accepted the connection, and a handshake has timed out. Gossip
+ * then knows that a process runs there, and a starting member waits for it instead of counting as the first.
+ */
 export class DialError extends MlError<'ML_TRANSPORT_DIAL'> {
   readonly reason: DialFailure;
 

@@ -11,7 +11,7 @@ export interface ConformanceTools {
   rest(): Promise<void>;
   /** An address of a running host where nobody listens. */
   readonly refused: Address;
-  /** An address that never answers. Undefined if there is none, as on loopback. */
+  /** An address that never answers. Without one, as on loopback, the error of a dial that times out is not checked. */
   readonly silent?: Address | undefined;
   /** More bytes than all buffers between two members hold, so that a write has to wait for the reader. Default 64 MiB. */
   readonly bytesToFillBuffers?: number;

@@ -1,4 +1,4 @@
-import { Deferred } from '@ml/runtime';
+import { Deferred, TimeoutError } from '@ml/runtime';
 import type { Stream } from '../transport.ts';
 import type { ConformanceCase } from './case.ts';
 import {
@@ -115,7 +115,6 @@ export const streamCases: readonly ConformanceCase[] = [
       const failure = await settle(failureOf(a.dial(refused, { timeoutMs: 5000 })));
       expect(codeOf(failure) === 'ML_TRANSPORT_DIAL', `failed with ${String(failure)}`);
       expect(reasonOf(failure) === 'refused', `the reason is ${reasonOf(failure)}`);
-      expect(String(failure).includes('nobody listens there'), `the text is ${String(failure)}`);
     },
   },
   {
@@ -124,6 +123,10 @@ export const streamCases: readonly ConformanceCase[] = [
       if (silent === undefined) return;
       const failure = await settle(failureOf(a.dial(silent, { timeoutMs: 50 })));
       expect(reasonOf(failure) === 'timeout', `failed with ${String(failure)}`);
+      expect(
+        !(failure instanceof Error && failure.cause instanceof TimeoutError),
+        'the cause is a TimeoutError, which tells gossip that a process has accepted the connection: leave it out',
+      );
     },
   },
   {

@@ -1,5 +1,5 @@
 import { nodeRuntime } from '@ml/runtime/node';
-import { describe, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { transportConformance } from '../../src/conformance.ts';
 import { createTcpTransport, listen } from '../../src/node.ts';
 import type { TcpTransportConfig } from '../../src/tcp/options.ts';
@@ -47,6 +47,12 @@ describe("HashiCorp's network", () => {
       pair: async () => [await open(), await open()],
     });
   });
+});
+
+test('the error of a refused dial says that nobody listens', async () => {
+  await using transport = await open(loopback);
+  const dialling = transport.dial(await freePort(), { timeoutMs: 5000 });
+  await expect(dialling).rejects.toThrow('nobody listens there');
 });
 
 async function open(options: Partial<TcpTransportConfig>): Promise<Transport> {
