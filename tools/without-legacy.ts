@@ -14,7 +14,7 @@ const WIRING = ['packages/cluster/src/wiring/open-cluster.ts', 'apps/sim/src/swa
 const ENTRY_POINTS = [
   'gossip/src/settings/config',
   'gossip/src/member/member-pool',
-  'gossip/src/member/memberlist',
+  'gossip/src/member/create-memberlist',
   'kv/src/create-kv',
   'ring/src/join/join-ring',
   'ring/src/reader/ring',

@@ -132,8 +132,7 @@ export interface Memberlist extends AsyncDisposable {
    */
   countWork(ip: string, ms: number): void;
   /**
-   * Resolves when this member has joined its cluster, or is the first of it. One of `createMemberlist` has no seeds, and is
-   * ready at once.
+   * Resolves when this member has joined its cluster, or is the first of it. One without seeds is ready at once.
    * @throws {NotReadyInTimeError} after `timeoutMs`, by default a minute, with the reason @throws {MemberlistClosedError}
    */
   ready(options?: ReadyOptions): Promise<void>;

@@ -29,6 +29,7 @@ interface KeepJoinedOptions {
   readonly retransmitFactor: number;
   /** Aborts the start, which closes the memberlist. */
   readonly signal: AbortSignal | undefined;
+  readonly onEvent?: ((event: MemberEvent) => void) | undefined;
 }
 
 /**
@@ -68,6 +69,7 @@ export async function keepJoined(
     joining: schedule,
     onEvent: (event) => {
       if (event.type === 'joined' && event.member.name !== options.name) schedule.onPeer();
+      return options.onEvent?.(event); // the driver handles a rejection
     },
   });
   onAbort(memberlist.closed, ({ reason }) => closed.abort(reason));

@@ -1,3 +1,4 @@
+import type { Resolver } from '@ml/dns-discovery';
 import { asRegisterer, noMetrics } from '@ml/metrics';
 import {
   Closer,
@@ -13,8 +14,13 @@ import { GossipCore } from '../core/core.ts';
 import { Driver } from '../driver/driver.ts';
 import { PeerConnections } from '../driver/peer-connections.ts';
 import { GossipConfigError } from '../errors.ts';
+import type { ResolveHost } from '../join/join-addresses.ts';
+import { keepJoined } from '../join/keep-joined.ts';
+import { lookupFault, memberLookups } from '../join/member-lookups.ts';
+import { Seeds } from '../join/seeds.ts';
 import {
   type AnyOptions,
+  currentConfig,
   currentOptions,
   type LegacyMemberlist,
   type OldOptions,
@@ -41,12 +47,15 @@ import type { MemberlistOptions } from './memberlist-options.ts';
 /** Time between two log lines of one kind that other members can provoke. G-52 */
 const LOG_INTERVAL_MS = 10_000;
 
-const OPTIONS: OptionNames<MemberlistOptions> = {
+const OPTIONS: OptionNames<WithSeeds<MemberlistOptions>> = {
   name: true,
   config: true,
   runtime: true,
   transport: true,
+  join: true,
+  resolver: true,
   resolveHost: true,
+  signal: optionRules.withMethod('addEventListener', 'an AbortSignal'),
   metrics: true,
   onEvent: optionRules.function,
   pool: true,
@@ -60,18 +69,65 @@ const OPTIONS: OptionNames<MemberlistOptions> = {
   conflict: true,
 };
 
+/** Makes `resolveHost` optional. `MemberlistOptions` keeps it required, because released programs read it. */
+type WithSeeds<Options> = Omit<Options, 'resolveHost'> & {
+  /**
+   * Seed addresses, as in `joinMemberlist()`. The member keeps joining those that are not members, which heals a partition.
+   * Default: not set, so it joins only when you call `Memberlist.join`.
+   */
+  readonly join?: string | readonly string[] | undefined;
+  /** Resolves the names among the seeds, such as `nodeResolver()` of `@ml/dns-discovery/node`. Default: seeds must be IP addresses. */
+  readonly resolver?: Resolver | undefined;
+  /** Replaces `resolver` for host names without a prefix. All addresses that it returns are joined. */
+  readonly resolveHost?: ResolveHost | undefined;
+  /** Aborts the start, which closes the member and its transport. It has no effect after that. */
+  readonly signal?: AbortSignal | undefined;
+};
+
 /** @deprecated Use the current option names, and with them the current event types. */
 export function createMemberlist(options: OldOptions): Promise<LegacyMemberlist>;
 /**
- * Starts a member, alone in its cluster until {@link Memberlist.join}. When it rejects, the transport is not closed.
- * @throws {GossipConfigError | MetaTooLongError}
+ * Starts a member on a runtime and a transport of your choice. With `join`, the call resolves when the member has tried those
+ * seeds, and the member keeps itself joined. Without `join` it is alone until {@link Memberlist.join}, and stays apart after
+ * a long partition. If an option is refused, the transport is not closed.
+ * @throws {GossipConfigError | MetaTooLongError} @throws {AbortedError} when `signal` aborts
  */
-export function createMemberlist(options: MemberlistOptions): Promise<Memberlist>;
-export async function createMemberlist(given: AnyOptions): Promise<Memberlist> {
+export function createMemberlist(
+  options: MemberlistOptions | WithSeeds<MemberlistOptions>,
+): Promise<Memberlist>;
+export function createMemberlist(options: WithSeeds<AnyOptions>): Promise<Memberlist> {
+  return startMemberlist(options);
+}
+
+/** As {@link createMemberlist}. `onListening` gets the member before its first join, during which messages can already arrive. */
+export async function startMemberlist(
+  given: WithSeeds<AnyOptions>,
+  onListening?: (memberlist: Memberlist) => void,
+): Promise<Memberlist> {
   checkDependencies(given);
+  checkOptions<object>('createMemberlist', given, OPTIONS, given.runtime.log);
+  const { name, runtime, join, signal, onEvent } = given;
+  const fault = lookupFault(given, join ?? []);
+  if (fault !== undefined) throw new GossipConfigError([`createMemberlist: ${fault}`]);
+  const lookups = memberLookups(given, runtime);
+  const options = { ...given, resolveHost: lookups.resolveHost };
+  // Without seeds, the signal still needs the steps below, which close the member.
+  if (join === undefined && signal === undefined) return await open(options);
+  const { defaultPort, retransmitFactor } = currentConfig(given.config);
+  const seeds = new Seeds({ entries: [join ?? []].flat(), defaultPort, runtime, ...lookups });
+  return await keepJoined(
+    async (hooks) => {
+      const memberlist = await open({ ...options, ...hooks });
+      onListening?.(memberlist);
+      return memberlist;
+    },
+    { name, runtime, seeds, retransmitFactor, signal, onEvent },
+  );
+}
+
+async function open(given: AnyOptions): Promise<Memberlist> {
   const options = currentOptions(given);
   const { name, transport, pool, onEvent, keyring, delegate, joining, eventLoop } = options;
-  checkOptions('createMemberlist', options, OPTIONS, options.runtime.log);
   warnOfUnknownSettings(options.config, options.runtime.log);
   checkGossipConfig(options.config);
   warnOfTextSwitches(options.config, options.runtime.log);
@@ -133,12 +189,14 @@ function packetBytesOf({ maxPacketBytes }: GossipConfig, transport: Transport): 
   return maxPacketBytes === undefined ? transport.maxPacketBytes : maxPacketBytes - CRC_BYTES;
 }
 
-function checkDependencies({ runtime, transport }: AnyOptions): void {
+function checkDependencies({ runtime, transport, join }: WithSeeds<AnyOptions>): void {
+  const isText = (value: unknown): boolean => typeof value === 'string';
   const rules = {
     runtime: optionRules.runtime,
     transport: [isRecord, 'the result of await listen()'],
+    join: [(value: unknown) => [value].flat().every(isText), 'addresses such as "10.0.0.1:7946"'],
   };
-  checkOptions('createMemberlist', { runtime, transport }, rules, {
+  checkOptions('createMemberlist', { runtime, transport, join: join ?? [] }, rules, {
     refuse: (message) => new GossipConfigError([message]),
     requiresAll: true,
   });

@@ -1,32 +1,25 @@
 import type { Resolver } from '@ml/dns-discovery';
 import type { PromRegistry, Registerer } from '@ml/metrics';
 import {
-  callHandler,
-  errorMessage,
-  type Logger,
   type LogOption,
   type Optional,
   type OptionNames,
   optionRules,
   throwIfAborted,
-  warnOfArgument,
 } from '@ml/runtime';
 import { nodeRuntime } from '@ml/runtime/node';
 import type { Sender } from '@ml/transport';
 import { type ListenOptions, listenOptions } from '@ml/transport/node';
-import { toBytes } from '@ml/wire';
 import type { Memberlist } from '../api.ts';
-import type { Delegate } from '../delegate.ts';
-import { GossipConfigError, MemberlistClosedError } from '../errors.ts';
+import { GossipConfigError } from '../errors.ts';
 import type { Member } from '../events.ts';
-import { keepJoined } from '../join/keep-joined.ts';
 import { listenToJoin } from '../join/node-listen.ts';
 import { normaliseJoinOptions } from '../join/node-options.ts';
-import { Seeds, seedLookups } from '../join/seeds.ts';
 import { type GossipConfig, withLanDefaults } from '../settings/config.ts';
 import type { NetworkOptions } from '../settings/keys.ts';
-import { Broadcaster, type BroadcastOptions } from './broadcaster.ts';
-import { createMemberlist } from './create-memberlist.ts';
+import type { BroadcastOptions } from './broadcaster.ts';
+import { startMemberlist } from './create-memberlist.ts';
+import { messagingOf } from './messaging.ts';
 import { uniqueName } from './unique-name.ts';
 
 /** Options of {@link joinMemberlist}. All are optional. */
@@ -96,8 +89,6 @@ const OPTIONS: OptionNames<JoinMemberlistOptions> = {
   signal: optionRules.withMethod('addEventListener', 'an AbortSignal'),
 };
 
-const NOTHING = new Uint8Array(0);
-
 /**
  * Makes this process a member of a cluster, in which it sees who else is running, and can send them messages. It shares no
  * data: for that use `joinKv()` of `@ml/kv/node`.
@@ -126,68 +117,15 @@ export async function joinMemberlist(
   });
   throwIfAborted(given.signal, 'the start');
   const runtime = nodeRuntime({ log: given.log });
-  const { transport, resolver, join, metrics, keyring } = await listenToJoin(given, runtime);
-  const { dns, resolveHost } = seedLookups({ resolver, runtime });
+  const parts = await listenToJoin(given, runtime);
   try {
     const config = withLanDefaults(given.gossip);
-    const { defaultPort, retransmitFactor } = config;
-    let memberlist: Memberlist | undefined;
-    const members = (): number => memberlist?.memberCount ?? 1;
-    const broadcaster = new Broadcaster({ retransmitFactor, members });
-    const broadcast: JoinedMemberlist['broadcast'] = (message, how) => {
-      if (memberlist?.closed.aborted) throw new MemberlistClosedError('a broadcast');
-      broadcaster.add(message, how);
-      memberlist?.wakeGossip();
-    };
     const name = uniqueName(given.name, runtime.random);
-    const delegate = delegateOf(options, broadcaster, broadcast, runtime.log);
-    const parts = { name, config, runtime, transport, keyring, delegate, resolveHost, metrics };
-    const seeds = new Seeds({ entries: join, defaultPort, dns, resolveHost, runtime });
-    const joined = await keepJoined(
-      async (hooks) => {
-        memberlist = await createMemberlist({ ...parts, ...hooks });
-        return memberlist;
-      },
-      { name, runtime, seeds, retransmitFactor, signal: given.signal },
-    );
-    return Object.assign(joined, { broadcast });
+    const { delegate, broadcast, attach } = messagingOf(options, config, runtime.log);
+    const own = { name, config, runtime, delegate, signal: given.signal };
+    return Object.assign(await startMemberlist({ ...parts, ...own }, attach), { broadcast });
   } catch (error) {
-    await transport[Symbol.asyncDispose]();
+    await parts.transport[Symbol.asyncDispose]();
     throw error;
-  }
-}
-
-function delegateOf(
-  { meta, onMessage }: JoinMemberlistOptions,
-  { queue }: Broadcaster,
-  broadcast: JoinedMemberlist['broadcast'],
-  log: Logger,
-): Delegate {
-  const receive = typeof onMessage === 'function' ? onMessage : undefined;
-  if (onMessage && receive === undefined) {
-    warnOfArgument('onMessage is ignored: use a function', {}, log);
-  }
-  return {
-    localMeta: () => metaOf(meta?.() ?? NOTHING, log),
-    onMessage: (bytes, from) => receive?.(bytes, from, (how) => broadcast(bytes, how)),
-    toleratesLoss: receive === undefined,
-    broadcasts: (overheadBytes, maxBytes) => queue.take(overheadBytes, maxBytes),
-    broadcastQueues: [queue],
-    localState: () => NOTHING,
-    mergeRemoteState: () => {},
-  };
-}
-
-/** Released programs run with a result that is no bytes, such as an object or a promise. */
-function metaOf(result: unknown, log: Logger): Uint8Array {
-  try {
-    return toBytes(result, 'the result of meta()');
-  } catch (error) {
-    callHandler(
-      () => result,
-      (err) => log.error({ call: 'meta', err }, 'the delegate threw an error'),
-    );
-    warnOfArgument('this member announces no metadata', { err: errorMessage(error) }, log);
-    return NOTHING;
   }
 }

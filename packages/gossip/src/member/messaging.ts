@@ -1,0 +1,72 @@
+import { callHandler, errorMessage, type Logger, warnOfArgument } from '@ml/runtime';
+import type { Sender } from '@ml/transport';
+import { toBytes } from '@ml/wire';
+import type { Memberlist } from '../api.ts';
+import type { Delegate } from '../delegate.ts';
+import { MemberlistClosedError } from '../errors.ts';
+import type { GossipConfig } from '../settings/config.ts';
+import { Broadcaster, type BroadcastOptions } from './broadcaster.ts';
+
+interface Callbacks {
+  readonly meta?: (() => unknown) | undefined;
+  readonly onMessage?:
+    | ((bytes: Uint8Array, from: Sender, relay: (options?: BroadcastOptions) => void) => void)
+    | undefined;
+}
+
+interface Messaging {
+  readonly delegate: Delegate;
+  readonly broadcast: (message: Uint8Array | string, options?: BroadcastOptions) => void;
+  /** Call it once the member listens. Until then a broadcast neither wakes gossip nor sees the cluster's size. */
+  readonly attach: (memberlist: Memberlist) => void;
+}
+
+const NOTHING = new Uint8Array(0);
+
+/** The delegate of `joinMemberlist()`: metadata, messages and broadcasts, but no state. */
+export function messagingOf(
+  { meta, onMessage }: Callbacks,
+  { retransmitFactor }: GossipConfig,
+  log: Logger,
+): Messaging {
+  const receive = typeof onMessage === 'function' ? onMessage : undefined;
+  if (onMessage && receive === undefined) {
+    warnOfArgument('onMessage is ignored: use a function', {}, log);
+  }
+  let memberlist: Memberlist | undefined;
+  const members = (): number => memberlist?.memberCount ?? 1;
+  const broadcaster = new Broadcaster({ retransmitFactor, members });
+  const { queue } = broadcaster;
+  const broadcast: Messaging['broadcast'] = (message, how) => {
+    if (memberlist?.closed.aborted) throw new MemberlistClosedError('a broadcast');
+    broadcaster.add(message, how);
+    memberlist?.wakeGossip();
+  };
+  const delegate: Delegate = {
+    localMeta: () => metaOf(meta?.() ?? NOTHING, log),
+    onMessage: (bytes, from) => receive?.(bytes, from, (how) => broadcast(bytes, how)),
+    toleratesLoss: receive === undefined,
+    broadcasts: (overheadBytes, maxBytes) => queue.take(overheadBytes, maxBytes),
+    broadcastQueues: [queue],
+    localState: () => NOTHING,
+    mergeRemoteState: () => {},
+  };
+  const attach = (member: Memberlist): void => {
+    memberlist = member;
+  };
+  return { delegate, broadcast, attach };
+}
+
+/** Released programs run with a result that is no bytes, such as an object or a promise. */
+function metaOf(result: unknown, log: Logger): Uint8Array {
+  try {
+    return toBytes(result, 'the result of meta()');
+  } catch (error) {
+    callHandler(
+      () => result,
+      (err) => log.error({ call: 'meta', err }, 'the delegate threw an error'),
+    );
+    warnOfArgument('this member announces no metadata', { err: errorMessage(error) }, log);
+    return NOTHING;
+  }
+}
