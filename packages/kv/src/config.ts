@@ -310,7 +310,7 @@ export const memberlistKvSection: SectionOf<MemberlistKvConfig> = section({
 });
 
 /**
- * The options of `createMemberlistKv`, from a configuration; add the codecs, runtime, transport and resolvers. `hostname`
+ * The options of `createMemberlistKv`, from a configuration; add the runtime, the transport and a resolver. `hostname`
  * is the default node name.
  */
 export function memberlistKvOptions(

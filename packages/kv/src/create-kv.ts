@@ -1,4 +1,14 @@
-import { checkOptions, isRecord, type OptionNames, optionRules } from '@ml/runtime';
+import type { Resolver } from '@ml/dns-discovery';
+import { lookupFault, memberLookups } from '@ml/gossip/internal';
+import {
+  checkOptions,
+  isRecord,
+  type Optional,
+  type OptionNames,
+  optionRules,
+  warnOfArgument,
+} from '@ml/runtime';
+import { counterCodec } from './codecs/counter.ts';
 import { KvOptionsError } from './errors.ts';
 import { MemberlistKv } from './gossip/memberlist-kv.ts';
 import {
@@ -17,7 +27,16 @@ import {
 /** The dependencies of a gossiped store, and the settings that differ from their defaults. */
 export interface MemberlistKvOptions extends CurrentOptions, DeprecatedOptions {}
 
-const OPTIONS: OptionNames<MemberlistKvOptions> = {
+type Defaulted = 'codecs' | 'dns' | 'resolveHost';
+
+/** Makes the codecs and lookups optional. `MemberlistKvOptions` keeps them required, because released programs read them. */
+type WithResolver<Options extends AnyOptions> = Omit<Options, Defaulted> &
+  Optional<Pick<Options, Defaulted>> & {
+    /** Resolves the names in `join`, such as `nodeResolver()` of `@ml/dns-discovery/node`. Default: seeds must be IP addresses. */
+    readonly resolver?: Resolver | undefined;
+  };
+
+const OPTIONS: OptionNames<WithResolver<MemberlistKvOptions>> = {
   ...memberlistKvDefaults,
   name: true,
   codecs: true,
@@ -25,6 +44,7 @@ const OPTIONS: OptionNames<MemberlistKvOptions> = {
   transport: true,
   keyring: true,
   valuesFile: optionRules.withMethod('write', "the result of valuesFile() of '@ml/kv/node'"),
+  resolver: true,
   dns: true,
   resolveHost: true,
   onEvent: optionRules.function,
@@ -51,11 +71,14 @@ const DEPENDENCIES = {
 /** @deprecated Pass the settings as options of their own, without `config`. */
 export function createMemberlistKv(options: OldOptions): Promise<OldKv>;
 /**
- * Starts a gossiped store, and contacts a few members. Joining continues in the background.
+ * Starts a gossiped store on a runtime and a transport of your choice, and contacts a few members. Joining continues in the
+ * background, and the store keeps itself joined as one of `joinKv()` does. If an option is refused, the transport may stay open.
  * @throws {KvOptionsError | FastJoinError | GossipConfigError | ValuesFileError}
  */
-export function createMemberlistKv(options: MemberlistKvOptions): Promise<MemberlistKv>;
-export async function createMemberlistKv(options: AnyOptions): Promise<MemberlistKv> {
+export function createMemberlistKv(
+  options: MemberlistKvOptions | WithResolver<MemberlistKvOptions>,
+): Promise<MemberlistKv>;
+export async function createMemberlistKv(options: WithResolver<AnyOptions>): Promise<MemberlistKv> {
   const kv = newStore('createMemberlistKv', options);
   await kv.start();
   return kv;
@@ -66,19 +89,29 @@ export function prepareMemberlistKv(options: OldOptions): OldKv;
 /**
  * Creates a store without starting it: it neither listens nor sends. Its clients can already be used; they wait for
  * {@link MemberlistKv.start}.
- * @throws {KvOptionsError} when the name is empty
+ * @throws {KvOptionsError} when the name is empty, or a seed needs a resolver
  */
-export function prepareMemberlistKv(options: MemberlistKvOptions): MemberlistKv;
-export function prepareMemberlistKv(options: AnyOptions): MemberlistKv {
+export function prepareMemberlistKv(
+  options: MemberlistKvOptions | WithResolver<MemberlistKvOptions>,
+): MemberlistKv;
+export function prepareMemberlistKv(options: WithResolver<AnyOptions>): MemberlistKv {
   return newStore('prepareMemberlistKv', options);
 }
 
-function newStore(where: string, options: AnyOptions): MemberlistKv {
-  const { runtime, transport, codecs } = options;
+function newStore(where: string, options: WithResolver<AnyOptions>): MemberlistKv {
+  const { resolver, codecs = [], ...rest } = options;
+  const { runtime, transport, dns, resolveHost, join, rejoinSeeds } = options;
   checkOptions(where, { runtime, transport, codecs }, DEPENDENCIES, {
     refuse: (message) => new KvOptionsError(message),
     requiresAll: true,
   });
   checkOptions(where, options, OPTIONS, runtime.log);
-  return new MemberlistKv(currentOptions(where, options));
+  if (resolver && dns && resolveHost)
+    warnOfArgument(`${where}: resolver is ignored; remove dns and resolveHost`, {}, runtime.log);
+  const fault = lookupFault(options, [join ?? [], rejoinSeeds ?? []].flat());
+  if (fault !== undefined) throw new KvOptionsError(`${where}: ${fault}`);
+  const lookups = memberLookups(options, runtime);
+  // The deprecated form keeps dskit's behaviour, which has no counters.
+  const all = options.config ? codecs : [counterCodec, ...codecs];
+  return new MemberlistKv(currentOptions(where, { ...rest, ...lookups, codecs: all }));
 }

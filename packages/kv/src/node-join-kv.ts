@@ -1,6 +1,5 @@
 import type { Resolver } from '@ml/dns-discovery';
 import type { GossipConfig } from '@ml/gossip';
-import { REJOIN_INTERVAL_MS, seedLookups } from '@ml/gossip/join';
 import { listenToJoin, type NetworkOptions, normaliseJoinOptions } from '@ml/gossip/node';
 import type { PromRegistry, Registerer } from '@ml/metrics';
 import {
@@ -15,7 +14,6 @@ import { unfakedTimers } from '@ml/runtime/internal';
 import { nodeRuntime } from '@ml/runtime/node';
 import { type ListenOptions, listenOptions } from '@ml/transport/node';
 import type { Codec } from './codecs/codec.ts';
-import { counterCodec } from './codecs/counter.ts';
 import type { AnyMergeable } from './codecs/mergeable.ts';
 import { prepareMemberlistKv } from './create-kv.ts';
 import { KvOptionsError } from './errors.ts';
@@ -102,30 +100,19 @@ export async function joinKv(options: JoinKvOptions = {}): Promise<MemberlistKv>
   const given = normaliseJoinOptions('joinKv', options, OPTIONS, {
     refuse: (message) => new KvOptionsError(message),
   });
-  const { name, codecs = [], gossip, log, valuesFile: path } = given;
-  const runtime = nodeRuntime({ log });
-  const { transport, resolver, join, metrics, keyring } = await listenToJoin(given, runtime);
+  const { name, codecs, gossip, log, valuesFile: path } = given;
   const [settings] = splitOptions(options, SETTINGS);
+  const runtime = nodeRuntime({ log });
+  const parts = await listenToJoin(given, runtime);
   try {
-    const kv = prepareMemberlistKv({
-      rejoinMissingIntervalMs: REJOIN_INTERVAL_MS,
-      ...withoutUndefined(settings),
-      name,
-      join,
-      codecs: [counterCodec, ...codecs],
-      gossip,
-      runtime,
-      transport,
-      keyring,
-      valuesFile: path === undefined ? undefined : valuesFile(path),
-      metrics,
-      ...seedLookups({ resolver, runtime }),
-    });
+    const file = path === undefined ? undefined : valuesFile(path);
+    const own = { name, codecs, gossip, runtime, valuesFile: file };
+    const kv = prepareMemberlistKv({ ...withoutUndefined(settings), ...parts, ...own });
     await kv.start({ signal: given.signal });
     leaveOnDisposal(kv, unfakedTimers(runtime.timers));
     return kv;
   } catch (error) {
-    await transport[Symbol.asyncDispose]();
+    await parts.transport[Symbol.asyncDispose]();
     throw error;
   }
 }

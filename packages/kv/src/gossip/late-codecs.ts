@@ -1,6 +1,7 @@
 import type { Memberlist } from '@ml/gossip';
 import type { Runtime } from '@ml/runtime';
 import type { Codec } from '../codecs/codec.ts';
+import { counterCodec } from '../codecs/counter.ts';
 import type { AnyMergeable } from '../codecs/mergeable.ts';
 import type { CodecRegistry } from '../codecs/registry.ts';
 import { StatePuller } from './state-puller.ts';
@@ -46,7 +47,9 @@ export class LateCodecs implements Disposable {
   /** As `MemberlistKv.addCodec`. */
   async add(codec: Codec<AnyMergeable>, memberlist: Memberlist | undefined): Promise<void> {
     const { id } = codec;
-    if (!this.#codecs.has(id)) {
+    const known = this.#codecs.has(id) ? this.#codecs.get(id) : undefined;
+    // A program's own codec may have the id `counter`. The built-in one would misread its values.
+    if (known === undefined || (known === counterCodec && codec !== known)) {
       this.#codecs.add(codec);
       if (!(id === RING_CODEC_ID && this.#mergeHeld()) && memberlist !== undefined) {
         const pull = new StatePuller(this.#runtime).pull(memberlist, {

@@ -164,7 +164,7 @@ export class MemberlistKv implements AsyncDisposable {
    * await visits.add(1);
    * console.log(await visits.value());
    * ```
-   * @throws {CodecNotRegisteredError} when `counterCodec` is not among the codecs
+   * @throws {CodecNotRegisteredError} in a store with the deprecated option `config`, unless its codecs include `counterCodec`
    */
   counter(key: string): SharedCounter {
     return new SharedCounter(this.client(counterCodec), key, this.#share);
@@ -335,7 +335,7 @@ export class MemberlistKv implements AsyncDisposable {
    * // A script that only writes must fail if no other member has its data.
    * await kv.leave({ strict: true }).finally(() => kv.close());
    * ```
-   * @param options.strict whether to reject if the writes are not confirmed, which includes being the last member. Default false: it never rejects.
+   * @param options.strict whether to reject if the writes are not confirmed, which includes being the last member that holds data. Default false: it never rejects.
    * @throws {HandoverError | KvClosedError}
    */
   async leave(options?: { readonly strict?: boolean }): Promise<void> {

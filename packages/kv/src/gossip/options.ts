@@ -8,6 +8,7 @@ import {
   type MemberPool,
   type PingDelegate,
 } from '@ml/gossip';
+import { REJOIN_INTERVAL_MS } from '@ml/gossip/join';
 import type { PromRegistry, Registerer } from '@ml/metrics';
 import {
   checkOptions,
@@ -53,9 +54,9 @@ export interface MemberlistKvSettings {
   readonly abortIfJoinFails: boolean;
   /**
    * How long after the start plain values wait for the join, unless they were loaded from a file; 0: without limit. After
-   * that, a value that this member lacks reads as absent. Default 1 minute. If you set it, a member that counts as the first of
-   * its cluster also waits for each seed that has not answered. A member that a seed refuses for its secret or label waits
-   * without limit, unless you set this.
+   * that, a value that this member lacks reads as absent. If it is set, a member that counts as the first of its cluster also
+   * waits for each seed that has not answered. Default: not set, which means 1 minute, and no limit for a member that a seed
+   * refuses for its secret or label.
    */
   readonly joinWaitMs?: number;
   /** Time between rejoins of all addresses in `join`; 0: never. Default 0. As -memberlist.rejoin-interval in dskit. */
@@ -63,8 +64,8 @@ export interface MemberlistKvSettings {
   /** Replaces `join` for both kinds of rejoin. Default: none, `join` is used. As -memberlist.rejoin-seed-nodes in dskit. K-64 */
   readonly rejoinSeeds?: readonly string[];
   /**
-   * Time between attempts to rejoin the addresses in `join` that are not members, which heals a long partition; 0: never.
-   * Default 0. dskit has no equivalent. K-38
+   * Time between attempts to rejoin the addresses in `join` that are not members, which heals a long partition and finds a
+   * seed that has restarted. Default 10 s. With 0, as in dskit, such members stay apart. K-38
    */
   readonly rejoinMissingIntervalMs: number;
   /**
@@ -132,7 +133,7 @@ export interface MemberlistKvSettings {
   readonly syncMessages?: boolean;
 }
 
-/** The defaults of {@link MemberlistKvSettings}, as in dskit. */
+/** The defaults of {@link MemberlistKvSettings}. If you spread them into options, `joinWaitMs` counts as set. */
 export const memberlistKvDefaults: Required<MemberlistKvSettings> = {
   randomizeName: true,
   join: [],
@@ -145,7 +146,7 @@ export const memberlistKvDefaults: Required<MemberlistKvSettings> = {
   joinWaitMs: 60_000,
   rejoinIntervalMs: 0,
   rejoinSeeds: [],
-  rejoinMissingIntervalMs: 0,
+  rejoinMissingIntervalMs: REJOIN_INTERVAL_MS,
   tombstoneTimeoutMs: 300_000,
   deletedKeyTimeoutMs: 30_000,
   notifyIntervalMs: 0,
@@ -179,14 +180,14 @@ export type KvEvent =
 export interface MemberlistKvOptions extends Partial<MemberlistKvSettings> {
   /** Name of this member, unique in the cluster. */
   readonly name: string;
-  /** Codecs of all values that this member stores and relays. Of two with one id the later one wins. */
+  /** Codecs of the values that this member stores and relays, besides plain values and counters. Of two with one id the later one wins. */
   readonly codecs: readonly Codec<AnyMergeable>[];
   readonly runtime: Runtime;
   /** Owned by the store from now on, which closes it. */
   readonly transport: Transport;
-  /** Looks up the entries of `join` that have a discovery prefix. */
+  /** Replaces `resolver` for the entries of `join` that have a discovery prefix. */
   readonly dns: Pick<DnsProvider, 'resolve'>;
-  /** Resolves the addresses of a host name, for the other entries of `join`. */
+  /** Replaces `resolver` for host names without a prefix. */
   readonly resolveHost: (
     host: string,
     options: { readonly signal?: AbortSignal },

@@ -83,6 +83,7 @@ export function currentOptions(where: string, options: AnyOptions): settings.Mem
   return {
     name,
     ...base,
+    ...(config && { rejoinMissingIntervalMs: 0 }),
     ...tuning,
     ...(clusterRejoin && { rejoinMissingIntervalMs: clusterRejoin.intervalMs }),
     ...rest,

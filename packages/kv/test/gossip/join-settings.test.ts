@@ -34,7 +34,8 @@ test.each([[[]], [['10.0.0.2']]])(
 test('members that start together rejoin at different times', async () => {
   const seed = await cluster.start();
   const config = { rejoinSeedNodes: [seed.ip], rejoinIntervalMs: 60_000 };
-  for (let i = 0; i < 12; i += 1) await cluster.start({ config });
+  const more = { rejoinMissingIntervalMs: 0 };
+  for (let i = 0; i < 12; i += 1) await cluster.start({ config, more });
   await cluster.runtime.runFor(30_000);
   expect(seed.kv.memberlist?.memberCount).toBeGreaterThan(2);
   expect(seed.kv.memberlist?.memberCount).toBeLessThan(12);

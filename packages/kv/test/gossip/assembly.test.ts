@@ -1,0 +1,96 @@
+import { resolveConfig } from '@ml/config';
+import { expect, test } from 'vitest';
+import {
+  createMemberlistKv,
+  jsonLww,
+  memberlistKvConfig,
+  memberlistKvDefaults,
+} from '../../src/index.ts';
+import { PORT, TestCluster } from '../support/cluster.ts';
+
+function world() {
+  const cluster = new TestCluster();
+  cluster.setSeeds('10.0.0.1');
+  const start = (options = {}, host = cluster.nextIp()) => {
+    const runtime = cluster.runtime.node(host);
+    const transport = cluster.network.transport({ host, port: PORT });
+    return cluster.settle(createMemberlistKv({ name: host, runtime, transport, ...options }));
+  };
+  /** The member counts of two stores, 30 s after a long partition between them. */
+  const afterPartition = async (options) => {
+    const stores = [await start(options), await start(options)];
+    const counts = () => stores.map(({ memberlist }) => memberlist.memberCount);
+    expect(counts()).toEqual([2, 2]);
+    {
+      using _cut = cluster.network.partition(['10.0.0.1'], ['10.0.0.2']);
+      await cluster.runtime.runFor(600_000);
+      expect(counts()).toEqual([1, 1]);
+    }
+    await cluster.runtime.runFor(30_000);
+    return counts();
+  };
+  return { cluster, start, afterPartition };
+}
+
+test.for([
+  ['an IP', { join: ['10.0.0.1'] }, 2],
+  ['a host name', { join: ['seeds'] }, 2],
+  ['a DNS prefix', { join: ['dns+seeds:7946'] }, 2],
+  ['the defaults spread', { ...memberlistKvDefaults, join: ['seeds'] }, 2],
+  ['no rejoin', { join: ['seeds'], rejoinMissingIntervalMs: 0 }, 1],
+  [
+    'the deprecated config',
+    { config: resolveConfig(memberlistKvConfig, { joinMembers: ['seeds'] }) },
+    1,
+  ],
+])('the members after a long partition, with %s', async ([_, options, count]) => {
+  const { cluster, afterPartition } = world();
+  expect(await afterPartition({ resolver: cluster.resolver, ...options })).toEqual([count, count]);
+});
+
+test('a store without codecs counts, and keeps the counters of a member that has left', async () => {
+  const { cluster, start } = world();
+  const [a, b] = [await start(), await start({ join: ['10.0.0.1'] })];
+  await a.counter('visits').add(2);
+  await cluster.settle(a.shutdown());
+  const c = await start({ join: [b.identity.addr] });
+  expect(await c.counter('visits').value()).toBe(2);
+});
+
+test.for(['at the start', 'later'])(
+  'a codec with the id "counter", given %s, replaces ours',
+  async (when) => {
+    const { cluster, start } = world();
+    const codec = jsonLww('counter');
+    const a = await start({ codecs: [codec] });
+    const empty = codec.decode(new TextEncoder().encode('{}'));
+    await a.client(codec).cas('key', () => empty.set('n', 7, cluster.runtime.clock.unixMs()));
+    const b = await start({ join: ['10.0.0.1'], codecs: when === 'later' ? [] : [codec] });
+    await cluster.settle(b.addCodec(codec));
+    expect((await b.client(codec).get('key')).get('n')).toBe(7);
+  },
+);
+
+test.for([
+  { join: ['seeds'] },
+  { join: ['10.0.0.1,dns+seeds:7946'] },
+  { join: ['10.0.0.1'], rejoinSeeds: ['seeds'] },
+  { join: ['dnssrv+seeds'], resolveHost: async () => [] },
+])('%j needs a resolver', async (options) => {
+  await expect(world().start(options)).rejects.toThrow(/seeds.*" needs the option resolver/);
+});
+
+test('dns and resolveHost each replace the resolver, and both together are warned of', async () => {
+  const { cluster, start } = world();
+  const { resolver, log } = cluster;
+  const resolveHost = async () => ['10.0.0.1'];
+  const dns = { resolve: async () => ({ addresses: ['10.0.0.1'], failures: [], notFound: [] }) };
+  const ignored = () => log.lines.filter(({ message }) => message.includes('resolver is ignored'));
+  const first = await start();
+  await start({ join: ['unknown'], resolver, resolveHost });
+  await start({ join: ['dns+unknown:7946'], resolver, dns });
+  expect(first.memberlist.memberCount).toBe(3);
+  expect(ignored()).toHaveLength(0);
+  await start({ resolver, dns, resolveHost });
+  expect(ignored()).toHaveLength(1);
+});
