@@ -72,7 +72,8 @@ export interface Cluster extends AsyncDisposable {
   broadcast(topic: string, data: unknown): void;
   /**
    * Resolves when every live member has received all that was sent to it so far. Await it between the parts of a burst
-   * that could exceed `memory.maxQueueBytes`. @throws {TimeoutError} after `timeoutMs`, by default 30 s
+   * that could exceed `memory.maxQueueBytes`. @throws {TimeoutError} after `timeoutMs`. If that is not set: after 30 s, or
+   * later while a member is busy
    */
   flush(options?: RequestOptions): Promise<void>;
   /**

@@ -13,8 +13,8 @@ import type { Address, ClosableTransport, Network } from './transport.ts';
 /** The addresses that a process listens on and advertises, and how it secures connections. All are optional. */
 export interface ListenOptions {
   /**
-   * Port for all traffic between members. 0 picks a free one. Default: 7946, or the next one that is free, so that
-   * several members can run on one machine.
+   * Port for all traffic between members. 0 picks a free one. A port that is set must be free, even 7946.
+   * Default: not set, which takes 7946 or the next free port, so that several members can run on one machine.
    */
   readonly port?: number | undefined;
   /** IP or host name to listen on. Default: all addresses of this machine. */

@@ -4,7 +4,8 @@ import type { LockStore } from './arbiter.ts';
 export interface LocksOptions {
   /**
    * How long an unresponsive process keeps its locks, in milliseconds, from 2 seconds to 1 hour. Longer tolerates longer
-   * pauses; shorter frees the locks of a lost machine sooner. Default 10,000, and up to 30,000 while members are busy.
+   * pauses; shorter frees the locks of a lost machine sooner. Default: not set, which means 10 s. Without a `store`, it then
+   * grows up to 30 s while members are busy.
    */
   readonly leaseMs?: number | undefined;
   /**

@@ -6,8 +6,8 @@ export interface MapWriteOptions {
    */
   readonly waitForReplicas?: boolean | undefined;
   /**
-   * The timeout of `waitForReplicas`, in milliseconds; 0: none. Default 10 s. After a timeout the write still stands and
-   * replicates.
+   * The timeout of `waitForReplicas`, in milliseconds; 0: none. After a timeout the write still stands and replicates.
+   * Default: not set, which means 10 s, and longer while a member is busy.
    */
   readonly timeoutMs?: number | undefined;
   /** Aborts the wait. If it is already aborted, nothing is written. */

@@ -7,7 +7,8 @@ const DEFAULT_TIMEOUT_MS = 5000;
 export interface LeaveOptions {
   /**
    * How long to wait for running handlers, for the handover of maps, counters and cached values, and for queued messages.
-   * In milliseconds; 0: without limit. Default 5000, and 20,000 for the data handover, since this may be the only copy.
+   * In milliseconds; 0: without limit. Default: not set, which means 5 s, and 20 s for the data handover, since this may
+   * be the only copy.
    */
   readonly timeoutMs?: number | undefined;
 }

@@ -50,8 +50,8 @@ const BEYOND_LATIN_1 = /[^\0-\xff]/;
 export interface MemorySettings {
   /**
    * Heap for maps, tombstones, sharded maps, counters and caches together, by our estimate. Caches and counters are evicted
-   * to stay within it, and other writes are refused at 90 % of it. Default: 80 % of the heap limit, but
-   * beyond 60 % only what the rest of the program leaves, and nothing for caches and counters.
+   * to stay within it, and other writes are refused at 90 % of it. Default: not set, which means 80 % of the heap limit,
+   * but beyond 60 % only what the rest of the program leaves, and nothing for caches and counters.
    */
   readonly maxBytes: number;
   /**

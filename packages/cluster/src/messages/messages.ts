@@ -2,7 +2,7 @@ import type { ClusterMember } from '../members/members.ts';
 
 /** How long to wait for an answer. */
 export interface RequestOptions {
-  /** In milliseconds; 0: without limit. Default 5000, and longer while a member is busy. */
+  /** In milliseconds; 0: without limit. Default: not set, which means 5 s, and longer while a member is busy. */
   readonly timeoutMs?: number | undefined;
   readonly signal?: AbortSignal | undefined;
 }

@@ -95,10 +95,11 @@ export interface JoinRingOptions {
   /** Default: `basic`. */
   readonly lifecycler?: LifecyclerKind | undefined;
   /**
-   * Overrides of the defaults: three replicas, 128 tokens, a heartbeat every 2 seconds, and unhealthy after 10 seconds
-   * without one. A period above 5 seconds raises the default timeout to four periods, and a timeout below 4 seconds lowers
-   * the default period to 1. All members of a ring should use the same values. An observer, or a member with `joinForeign`,
-   * lengthens the default timeout if the ring's heartbeats are too slow for it.
+   * Overrides of the defaults, such as three replicas and 128 tokens. All members of a ring should use the same values.
+   * By default two fields are not set, and then adapt:
+   * - `heartbeatPeriodMs` is 2 seconds, or 1 if the timeout is below 4 seconds.
+   * - `heartbeatTimeoutMs` is 10 seconds, or four periods if the period is above 5 seconds. An observer, or a member with
+   *   `joinForeign`, also lengthens it if the ring's heartbeats are too slow for it.
    */
   readonly config?: Optional<RingConfig & LifecyclerConfig> | undefined;
   /**
@@ -125,8 +126,8 @@ export interface JoinRingOptions {
   /** Runs while the instance is LEAVING, to hand over or flush its data. Heartbeats continue meanwhile. */
   readonly flush?: ((options: { readonly signal: AbortSignal }) => Promise<void>) | undefined;
   /**
-   * After this time the signal of `flush` aborts, and the instance leaves without waiting for it; 0: never. Default: the
-   * signal aborts after 20 s, but a `flush` that ignores it is awaited, with a warning every 5 s.
+   * After this time the signal of `flush` aborts, and the instance leaves without waiting for it; 0: never. Default: not
+   * set, so the signal aborts after 20 s, but a `flush` that ignores it is awaited, with a warning every 5 s.
    */
   readonly flushTimeoutMs?: number | undefined;
   /** Default: those of the store. */

@@ -65,8 +65,8 @@ export interface CommonLifecyclerOptions {
   /** Runs while the instance is LEAVING, to hand over or flush its data. Heartbeats continue meanwhile. */
   readonly flush?: ((options: { readonly signal: AbortSignal }) => Promise<void>) | undefined;
   /**
-   * After this time the signal of `flush` aborts, and the instance leaves without waiting for it; 0: never. Default: the
-   * signal aborts after 20 s, but a `flush` that ignores it is awaited, with a warning every 5 s.
+   * After this time the signal of `flush` aborts, and the instance leaves without waiting for it; 0: never. Default: not
+   * set, so the signal aborts after 20 s, but a `flush` that ignores it is awaited, with a warning every 5 s.
    */
   readonly flushTimeoutMs?: number | undefined;
   /** Aborts the registration. */

@@ -59,8 +59,8 @@ export interface HandoverOptions {
    */
   readonly checkpointPrefix?: string | undefined;
   /**
-   * After this time a task starts, even if another member still holds its key or this one has not joined. Default: 30,000,
-   * not counting the time for which the store's values wait because DNS has no address for the seeds.
+   * After this time a task starts, even if another member still holds its key or this one has not joined. Default: not set,
+   * which means 30 s without the time for which the store's values wait because DNS has no address for the seeds.
    */
   readonly timeoutMs?: number | undefined;
   /** Tells apart several calls with `handover` on one ring. All instances must give a call the same name. Default `''`. */
