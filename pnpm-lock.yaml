@@ -408,6 +408,46 @@ importers:
         specifier: 'catalog:'
         version: 7.0.2
 
+  examples/assemble:
+    dependencies:
+      '@ml/dns-discovery':
+        specifier: workspace:*
+        version: link:../../packages/dns-discovery
+      '@ml/gossip':
+        specifier: workspace:*
+        version: link:../../packages/gossip
+      '@ml/kv':
+        specifier: workspace:*
+        version: link:../../packages/kv
+      '@ml/metrics':
+        specifier: workspace:*
+        version: link:../../packages/metrics
+      '@ml/ring':
+        specifier: workspace:*
+        version: link:../../packages/ring
+      '@ml/runtime':
+        specifier: workspace:*
+        version: link:../../packages/runtime
+      '@ml/transport':
+        specifier: workspace:*
+        version: link:../../packages/transport
+      prom-client:
+        specifier: 15.1.3
+        version: 15.1.3
+    devDependencies:
+      '@types/node':
+        specifier: 'catalog:'
+        version: 20.19.43
+      tsx:
+        specifier: 4.23.15
+        version: 4.23.15
+      typescript:
+        specifier: 'catalog:'
+        version: 7.0.2
+      vitest:
+        specifier: 'catalog:'
+        version: 4.1.12(@opentelemetry/api@1.10.0)(@types/node@20.19.43)(@vitest/coverage-v8@4.1.12)(vite@8.3.8(@types/node@20.19.43)(esbuild@0.28.2)(jiti@2.7.0)(tsx@4.23.15)(yaml@2.9.1))
+
   examples/cache:
     dependencies:
       '@ml/cluster':

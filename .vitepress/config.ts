@@ -59,7 +59,7 @@ export default defineConfig({
     ...(host === undefined ? {} : { socialLinks: [{ icon: 'git', link: host }] }),
     sidebar: [
       section('Start', 'docs', 'concepts guides/workers guides/troubleshooting'),
-      section('Rings and the store', 'docs/guides', 'tasks codecs'),
+      section('Rings and the store', 'docs/guides', 'assemble tasks codecs'),
       section(
         'Your service',
         'docs/guides',
@@ -80,7 +80,7 @@ export default defineConfig({
         ...section(
           'Examples',
           'examples',
-          'service/README fastify/README hono/README nestjs/README nextjs/README once-a-night/README redis-streams/README chat/README cache/README sharded-counter/README leader-per-key/README ingesters/README',
+          'assemble/README service/README fastify/README hono/README nestjs/README nextjs/README once-a-night/README redis-streams/README chat/README cache/README sharded-counter/README leader-per-key/README ingesters/README',
         ),
         collapsed: true,
       },

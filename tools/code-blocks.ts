@@ -37,11 +37,11 @@ export function commandsOf(markdown: string): readonly string[] {
 
 /** The packages that a command installs from the registry. `try-packages.ts` installs them too. */
 export function installedBy(command: string): readonly string[] {
-  return /^npm install (\w[\w. -]*)$/.exec(command)?.[1]?.split(' ') ?? [];
+  return /^npm install (\w[\w.@/ -]*)$/.exec(command)?.[1]?.split(' ') ?? [];
 }
 
 /** The guides that continue the READMEs of the single packages. */
-const TYPED_GUIDES = /^docs\/guides\/(tasks|codecs|troubleshooting)\.md$/;
+const TYPED_GUIDES = /^docs\/guides\/(assemble|tasks|codecs|troubleshooting)\.md$/;
 
 /** Whether the `js` blocks that `try-packages.ts` runs from `page` must also pass strict TypeScript. */
 export function isTypeChecked(page: string): boolean {

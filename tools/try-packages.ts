@@ -33,6 +33,7 @@ const HANG_MS = 300_000;
 const COMMAND_LIMIT_MS = 15_000;
 /** Examples mostly wait for these limits. They use the same ports, so each gets a network namespace. */
 const CONCURRENCY = 3;
+const NODE_TYPES = ['--skipLibCheck', '--types', 'node'];
 const ISOLATED = join(root, 'tools/isolated.sh');
 
 /** What the guides and `smoke.mjs` use beside our packages. */
@@ -125,10 +126,12 @@ async function runProgram(
 ): Promise<void> {
   const source = `${name}.m${language}`;
   await writeFile(join(folder, source), code);
-  if (language === 'ts') await compile(folder, source);
+  // A package's README must compile without the types of Node.js.
+  if (language === 'ts')
+    await compile(folder, source, name.startsWith('manual-') ? NODE_TYPES : []);
   else if (isTyped) {
     await writeFile(join(folder, `${name}-typed.mts`), code);
-    await compile(folder, `${name}-typed.mts`, ['--noEmit', '--skipLibCheck', '--types', 'node']);
+    await compile(folder, `${name}-typed.mts`, ['--noEmit', ...NODE_TYPES]);
   }
   const timeout = code.includes('SIGTERM') ? SERVICE_MS : HANG_MS;
   await run(ISOLATED, [execPath, `${name}.mjs`], { cwd: folder, timeout });

@@ -46,6 +46,7 @@ const [attach = '', ...unrun] = commandsOf(read('docs/guides/console.md'));
 
 /** What each process of an example prints when it has started, and what shows that the example works. */
 const EXAMPLES: Readonly<Record<string, readonly [started: RegExp, works: RegExp]>> = {
+  assemble: [/^worker-\d is ready/, /^3 starts; customer-42 is at worker-\d; \w+_count 3$/m],
   cache: [/^serves /, /(apple costs 5\n){2}apple costs 5/],
   // Its clients are browsers. examples/chat/test has them talk.
   chat: [/^serves /, /^serves http:\/\/127\.0\.0\.1:3002 /m],

@@ -195,6 +195,11 @@ test.for(['tasks', 'codecs', 'troubleshooting'])('in %s.md, only a program is ru
   expect(() => check(page, block('ring.brew();'))).toThrow();
 });
 
+test('the guide to assembly shows the function that its example tests', () => {
+  const blocks = codeBlocks(read('docs/guides/assemble.md')).map(({ code }) => code);
+  expect(blocks).toContain(read('examples/assemble/src/assemble.ts').replaceAll('\r\n', '\n'));
+});
+
 test('blocks are found in a page that was saved with CRLF', () => {
   expect(codeBlocks('text\r\n```sh\r\nls\r\n```\r\n')).toEqual([
     { language: 'sh', code: 'ls\n', line: 2 },
