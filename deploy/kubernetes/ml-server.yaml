@@ -14,6 +14,8 @@ spec:
     - name: gossip
       port: 7946
       targetPort: gossip
+      # Keeps a service mesh from trying to detect the protocol.
+      appProtocol: tcp
 ---
 apiVersion: v1
 kind: Service

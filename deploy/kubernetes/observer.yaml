@@ -12,6 +12,24 @@ spec:
       port: 4040
       targetPort: http
 ---
+# Only a service mesh reads this Service. Without it, Istio uses no mTLS for the gossip port, and tries to detect its protocol,
+# which drops most of the product's packets.
+apiVersion: v1
+kind: Service
+metadata:
+  name: ml-observer-gossip
+  labels: { app.kubernetes.io/name: ml-observer }
+spec:
+  clusterIP: None
+  # The observer gossips before it is ready.
+  publishNotReadyAddresses: true
+  selector: { app.kubernetes.io/name: ml-observer }
+  ports:
+    - name: gossip
+      port: 7946
+      targetPort: gossip
+      appProtocol: tcp
+---
 apiVersion: apps/v1
 kind: Deployment
 metadata:

@@ -84,6 +84,18 @@ test.for([
   },
 );
 
+test.for(['kubernetes/ml-server.yaml', 'kubernetes/observer.yaml'])(
+  'a Service in %s declares the gossip port as TCP, so that a mesh detects no protocol',
+  (path) => {
+    const ports = manifests(path).flatMap(({ kind, spec }) =>
+      kind === 'Service' ? spec.ports : [],
+    );
+    expect(ports.filter(({ port }) => port === 7946)).toContainEqual(
+      expect.objectContaining({ appProtocol: 'tcp' }),
+    );
+  },
+);
+
 test('the StatefulSet accepts changes under the names of its Services', () => {
   const names = [
     'ml-server',

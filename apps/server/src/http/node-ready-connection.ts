@@ -29,6 +29,15 @@ const LINKERD_ERROR = /\r\nl5d-proxy-error:(.*)/i;
 /** Errors without a body: a gateway's status, or Envoy's name without the header that it adds to a pod's response. */
 const OF_PROXY =
   /^HTTP\S+ 50[24]|^(?!.*\nx-envoy-upstream-service-time:).*\nserver: *(istio-)?envoy\r/is;
+/**
+ * The pod's own sidecar could not connect to the process beside it. Neither mesh says why. A failed connect of our own sidecar
+ * has the same text but neither header, and may mean a lost machine or a partition.
+ */
+const NO_PROCESS_ENVOY =
+  /\n(x-envoy-upstream-service-time:|server: *istio-envoy\r).*(?<!local )connection failure$/is;
+/** Our own sidecar removes `l5d-proxy-error` from the response of the pod's, and sets it on errors of its own. */
+const NO_PROCESS_LINKERD =
+  /^HTTP\S+ 502(?!.*\n(l5d-proxy-error:|server:|content-length: *[1-9]))/is;
 const PORT_CLOSED = /connection refused|connect error: 111\b/i;
 
 interface Listeners {
@@ -154,9 +163,11 @@ function replyIn(response: string, status: number): Reply {
   const [head, rest] = [response.slice(0, bodyAt), response.slice(bodyAt, MAX_BYTES)];
   const body = CHUNKED.test(head) ? joinChunks(rest) : rest;
   const linkerd = LINKERD_ERROR.exec(head)?.[1];
-  // A crash must look the same as without a sidecar, or the loss of all metastores would page nobody.
-  if (linkerd !== undefined || (body === '' ? OF_PROXY.test(head) : ENVOY_ERROR.test(body)))
-    return { answer: PORT_CLOSED.test(linkerd ?? body) ? REFUSED : PROXY_ERROR };
+  if (linkerd !== undefined || (body === '' ? OF_PROXY.test(head) : ENVOY_ERROR.test(body))) {
+    // A crash must look the same as without a sidecar, or the loss of all metastores would page nobody.
+    const hasNoProcess = (body === '' ? NO_PROCESS_LINKERD : NO_PROCESS_ENVOY).test(head + body);
+    return { answer: hasNoProcess || PORT_CLOSED.test(linkerd ?? body) ? REFUSED : PROXY_ERROR };
+  }
   return { answer: status, body: excerpt(Buffer.from(body, 'latin1').toString()) };
 }
 

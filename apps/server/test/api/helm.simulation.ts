@@ -113,7 +113,7 @@ test('the metrics of a starting observer show no failure', async () => {
 });
 
 test("commands in the manifest's pod go to the port that takes changes", () => {
-  const [, deployment] = parseAllDocuments(repositoryFile('deploy/kubernetes/observer.yaml'));
+  const deployment = parseAllDocuments(repositoryFile('deploy/kubernetes/observer.yaml')).at(-1);
   const [{ args, env }] = deployment.toJS().spec.template.spec.containers;
   const url = env.find(({ name }) => name === 'ML_SERVER_URL')?.value;
   expect(args).toContain(url?.replace('http://', '-server.admin-listen-address='));

@@ -131,6 +131,7 @@ test('quotes an error that comes too late, as that of a metastore without a lead
 });
 
 const RESET = 'upstream connect error or disconnect/reset before headers. reset reason:';
+const RETRIED = RESET.replace('reset reason', 'retried and the latest reset reason');
 const FAILED = `${RESET} remote connection failure, transport failure reason: delayed connect error:`;
 const ENVOY = { server: 'envoy' };
 const PASSED_ON = { ...ENVOY, 'x-envoy-upstream-service-time': 1 };
@@ -147,7 +148,18 @@ test.for([
   [503, PASSED_ON, `${FAILED} Connection refused`, REFUSED],
   [504, { 'l5d-proxy-error': 'service in fail-fast' }, '', PROXY_ERROR],
   [502, { 'l5d-proxy-error': 'Connection refused (os error 111)' }, '', REFUSED],
-  [502, {}, '', PROXY_ERROR],
+  [502, { 'l5d-proxy-error': 'connect error' }, '', PROXY_ERROR],
+  [502, {}, '', REFUSED],
+  [502, ENVOY, '', PROXY_ERROR],
+  [504, {}, '', PROXY_ERROR],
+  // Since 1.38, Envoy names no system error. Only the headers tell the pod's sidecar from that of the observer.
+  [503, PASSED_ON, `${RESET} remote connection failure`, REFUSED],
+  [503, PASSED_ON, `${RETRIED} remote connection failure`, REFUSED],
+  [503, { server: 'istio-envoy' }, `${RESET} remote connection failure`, REFUSED],
+  [503, ENVOY, `${RESET} remote connection failure`, PROXY_ERROR],
+  [503, PASSED_ON, `${RESET} local connection failure`, PROXY_ERROR],
+  [503, PASSED_ON, `${RESET} connection timeout`, PROXY_ERROR],
+  [503, PASSED_ON, 'Metastore not ready: connection failure', 503],
   [503, PASSED_ON, '', 503],
   [503, ENVOY, 'Ingester not ready', 503],
   [503, PASSED_ON, 'Metastore not ready: no healthy upstream, connection refused', 503],
