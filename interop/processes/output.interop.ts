@@ -1,5 +1,6 @@
 import { once } from 'node:events';
 import { createServer } from 'node:http';
+import { createServer as createTcpServer } from 'node:net';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
 
@@ -75,5 +76,21 @@ describe.each([
     const script = `mkdir disk; mount -t tmpfs -o size=4k tmpfs disk; head -c ${usedBytes} /dev/zero >disk/out
       ${command} 2>&1 >>disk/out; echo $?`;
     expect(await shell(script)).toMatch(/^the output is incomplete: ENOSPC.*\n1\n$/);
+  });
+});
+
+describe('a URL that closes each connection at once', async () => {
+  const closing = createTcpServer((socket) => socket.destroy());
+  await once(closing.listen(0, '127.0.0.1'), 'listening');
+  afterAll(() => void closing.close());
+  const url = `http://127.0.0.1:${closing.address().port}`;
+
+  test.each(
+    [`members --url=${url}`, `-product.config=${url}`, `doctor join -product.config=${url}`].map(
+      (line) => [line.replace(url, 'URL'), line],
+    ),
+  )('ends ml-server %s with code 1 and the cause', async (_name, line) => {
+    const output = await shell(`node "$SERVER" ${line} 2>&1; echo $?`);
+    expect(output).toMatch(/(closed|ECONNRESET|EPIPE).*\n1\n$/s);
   });
 });

@@ -58,18 +58,18 @@ async function run(command: Command, argv: readonly string[]): Promise<number> {
   }
 }
 
-function skippedText({ flags, keys, warnings }: Skipped): string {
+function skippedText({ flags, keys, warnings, unread = [] }: Skipped): string {
   const names = [...flags.map((flag) => `-${flag}`), ...keys];
   const lines = [
     ...(names.length > 0 ? [`skipped: ${names.join(', ')}`] : []),
-    ...warnings.map((text) => `warning: ${text}`),
+    ...[...warnings, ...unread].map((text) => `warning: ${text}`),
   ];
   return lines.map((line) => `${printable(line)}\n`).join('');
 }
 
 /** What is written to standard error. For a wrong flag the text must start as in the reference. S-4 */
 function failureText(error: unknown): string {
-  const text = redactSecrets(error instanceof Error ? errorText(error) : String(error));
+  const text = redactSecrets(errorText(error));
   const isConfig = MlError.is(error, 'ML_CONFIG') || MlError.is(error, 'ML_SERVER_CONFIG_FILE');
   return isConfig && exitCodeOf(error) === 1 ? `failed parsing config: ${text}\n` : `${text}\n`;
 }

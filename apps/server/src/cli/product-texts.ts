@@ -38,7 +38,7 @@ export function readProductTexts(
   flags: ParsedFlags,
   fetched: readonly Fetched[],
   files: Map<string, string> | undefined,
-): { readonly texts: readonly ProductText[]; readonly warnings: readonly string[] } {
+): { readonly texts: readonly ProductText[] } & Record<'unread' | 'warnings', readonly string[]> {
   const answers = [...fetched];
   const read: ProductText[] = [];
   const errors: ConfigFileError[] = [];
@@ -59,16 +59,16 @@ export function readProductTexts(
     throw error;
   }
   const texts = read.length > 1 ? ofOneProduct(read) : read;
-  const warnings = [
-    ...errors.map((one) => `${one.message}. ${fetched.includes(one) ? KEEPS_ASKING : RESTART}`),
-    ...read
-      .filter((one) => !texts.includes(one))
-      .map(
-        ({ place }) =>
-          `-${FLAG} ${JSON.stringify(redacted(place))} is skipped: it is no configuration of the same product as the others`,
-      ),
-  ];
-  return { texts, warnings };
+  const unread = errors.map(
+    (one) => `${one.message}. ${fetched.includes(one) ? KEEPS_ASKING : RESTART}`,
+  );
+  const warnings = read
+    .filter((one) => !texts.includes(one))
+    .map(
+      ({ place }) =>
+        `-${FLAG} ${JSON.stringify(redacted(place))} is skipped: it is no configuration of the same product as the others`,
+    );
+  return { texts, unread, warnings };
 }
 
 /** The last source that identifies a product decides. */

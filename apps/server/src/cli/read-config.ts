@@ -241,7 +241,7 @@ export function readConfig(
         gossip: isMovable('memberlist.bind-port', 'memberlist.advertise-port'),
       },
     },
-    skipped: { ...skipped, warnings },
+    skipped: { ...skipped, warnings, unread: given.unread },
     isPrinted: program.printConfig,
   };
 }

@@ -38,11 +38,12 @@ export async function runServer(command: RunCommand): Promise<number> {
 
 /** Says what was skipped, and what was made of a product's configuration. */
 function logConfig({ config, knowledge: { product }, skipped }: RunCommand, log: Logger): void {
-  const { flags, keys, warnings } = skipped;
+  const { flags, keys, warnings, unread = [] } = skipped;
   if (flags.length > 0) log.warn({ flags: flags.join(', ') }, 'ignored unknown flags');
   const except = product?.hasConfig ? { except: "the settings of the product's rings" } : {};
   if (keys.length > 0) log.info({ keys: keys.join(', '), ...except }, 'ignored unknown keys');
   for (const detail of warnings) log.warn({ detail }, 'a setting has no effect');
+  for (const detail of unread) log.warn({ detail }, 'a source of -product.config is unread');
   if (ownRingOf(config.ring).mode === 'observer' && config.memberlist.joinMembers.length === 0) {
     const fix = 'set -memberlist.join, or give -product.config the URL of a distributor';
     log.warn({ fix }, 'this observer has no address to join, so it sees only members that join it');

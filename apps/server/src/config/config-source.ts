@@ -1,8 +1,10 @@
 import { closeSync, openSync, readSync } from 'node:fs';
 import { decodeFile } from '@ml/config';
-import { errorCode, errorMessage, MlError } from '@ml/runtime';
+import { errorCode, MlError } from '@ml/runtime';
 import { redacted, splitCredentials } from '../contract/credentials.ts';
+import { errorText } from '../contract/error-text.ts';
 import { printable } from '../contract/printable.ts';
+import { fetchWithin } from '../http/node-fetch.ts';
 import { PRODUCTS } from '../products/product.ts';
 import { productIn, unwrap } from '../products/product-file.ts';
 import { withoutComments } from './token-text.ts';
@@ -19,10 +21,11 @@ export class ConfigFileError extends MlError<'ML_SERVER_CONFIG_FILE'> {
 
   constructor(flag: string, place: string, options: ErrorOptions) {
     const shown = redacted(place);
-    const reason = errorMessage(options.cause).replaceAll(place, () => shown);
+    const text = errorText(options.cause);
+    const reason = text.replaceAll(place, () => shown);
     const message = `cannot read -${flag} ${JSON.stringify(shown)}: ${reason}`;
     // The cause repeats the place, and causes are printed too.
-    const isQuoted = reason !== errorMessage(options.cause);
+    const isQuoted = reason !== text;
     super('ML_SERVER_CONFIG_FILE', message, isQuoted ? {} : options);
     this.isUnanswered =
       isUrl(place) && URL.canParse(place) && !(options.cause instanceof RangeError);
@@ -134,7 +137,7 @@ function bearerOf(path: string): string {
 
 /** @throws {RangeError} for an answer that cannot be used; other errors if there is none */
 async function fetchYaml(url: URL, headers: Record<string, string>): Promise<string> {
-  const answer = await fetch(url, { headers, signal: AbortSignal.timeout(FETCH_LIMIT_MS) });
+  const answer = await fetchWithin(FETCH_LIMIT_MS, url, { headers });
   if (!answer.ok) {
     await answer.body?.cancel();
     const hint = [401, 403].includes(answer.status)

@@ -9,6 +9,8 @@ export interface Skipped {
   readonly keys: readonly string[];
   /** One sentence for each of them that was probably meant for this node. */
   readonly warnings: readonly string[];
+  /** Why each source of `-product.config` that failed could not be read. */
+  readonly unread?: readonly string[];
 }
 
 /** Products have these blocks too, with many keys that mean nothing to us. */

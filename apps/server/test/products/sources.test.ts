@@ -49,10 +49,10 @@ test("Pyroscope's v1 storage needs queriers, whatever the query backend's settin
 
 test('a source that is down or of another product is a warning, unless none is left', () => {
   const down = new ConfigFileError('product.config', 'http://c0', { cause: new Error('refused') });
-  expect(read(down, 'schema_config: {}', runningConfig('querier')).skipped.warnings).toEqual([
-    expect.stringContaining('"http://c0": refused'),
-    expect.stringContaining('"http://c1" is skipped'),
-  ]);
+  expect(read(down, 'schema_config: {}', runningConfig('querier')).skipped).toMatchObject({
+    unread: [expect.stringContaining('"http://c0": refused')],
+    warnings: [expect.stringContaining('"http://c1" is skipped')],
+  });
   expect(() => read(down, down)).toThrow('refused');
 });
 
@@ -69,4 +69,18 @@ test.each([
   ['ready-0', []],
 ])('the pod %s runs %j', (name, components) => {
   expect(componentsOfPod(name)).toEqual(components);
+});
+
+test.each([
+  [new Error('getaddrinfo ENOTFOUND c0'), 'getaddrinfo ENOTFOUND c0'],
+  [
+    new AggregateError([new Error('refused by ::1'), new Error('refused by 127.0.0.1')], ''),
+    'refused by ::1, refused by 127.0.0.1',
+  ],
+])('the warning about an unread URL gives the cause behind "fetch failed": %#', (reason, text) => {
+  const cause = new TypeError('fetch failed', { cause: reason });
+  const down = new ConfigFileError('product.config', 'http://c0', { cause });
+  expect(read(down, runningConfig('querier')).skipped.unread).toEqual([
+    `cannot read -product.config "http://c0": fetch failed: ${text}. A running node keeps asking`,
+  ]);
 });

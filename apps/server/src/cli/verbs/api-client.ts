@@ -2,6 +2,7 @@ import { redacted, splitCredentials } from '../../contract/credentials.ts';
 import { errorText } from '../../contract/error-text.ts';
 import { printable } from '../../contract/printable.ts';
 import type { Problem } from '../../contract/schema/common.ts';
+import { fetchWithin } from '../../http/node-fetch.ts';
 
 /** The node refused a request, or did not answer. The message says what to do. */
 export class ApiError extends Error {
@@ -20,7 +21,7 @@ export interface ApiClientOptions {
   /** The token for requests that change something. */
   readonly token?: string | undefined;
   /** Sends a request. Default: over HTTP. */
-  readonly fetch?: typeof globalThis.fetch | undefined;
+  readonly fetch?: ((url: string, init: RequestInit) => Promise<Response>) | undefined;
 }
 
 /** A paused process accepts connections, but never answers. */
@@ -70,7 +71,7 @@ export class ApiClient {
   }
 
   async #send(path: string, init: RequestInit): Promise<Response> {
-    const { token, fetch = globalThis.fetch } = this.#options;
+    const { token, fetch = fetchWithin.bind(undefined, ANSWER_LIMIT_MS) } = this.#options;
     const { url, basicAuth } = splitCredentials(this.#options.url);
     const shown = redacted(this.#options.url);
     const headers = new Headers(init.headers);
@@ -79,15 +80,10 @@ export class ApiClient {
     const base = (url.includes('://') ? url : `http://${url}`).replace(/\/$/, '');
     let answer: Response;
     try {
-      answer = await fetch(`${base}/api/v1${path}`, {
-        ...init,
-        headers,
-        signal: AbortSignal.timeout(ANSWER_LIMIT_MS),
-      });
+      answer = await fetch(`${base}/api/v1${path}`, { ...init, headers });
     } catch (error) {
-      const reason = error instanceof Error ? errorText(error) : String(error);
       throw new ApiError(
-        `no answer from ${printable(`${shown}: ${reason}`)}\nStart a node there, or name another one with --url or ML_SERVER_URL.`,
+        `no answer from ${printable(`${shown}: ${errorText(error)}`)}\nStart a node there, or name another one with --url or ML_SERVER_URL.`,
       );
     }
     if (answer.ok) return answer;
