@@ -40,6 +40,10 @@ describe.each(libraries.map((folder) => [basename(folder), folder]))('@ml/%s', (
     }
   });
 
+  test('no chunk is imported only for side effects, of which esbuild would warn', () => {
+    expect(chunks().filter((file) => /^import "\./m.test(readFileSync(file, 'utf8')))).toEqual([]);
+  });
+
   test('no class is renamed, since an error is named after its class', () => {
     const renamed = /\w+\$\d+ = class (extends \S+ )?\{(?!\s*static \{\s*__name)|class \w+\$\d+/g;
     expect(chunks().flatMap((file) => readFileSync(file, 'utf8').match(renamed) ?? [])).toEqual([]);

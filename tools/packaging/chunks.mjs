@@ -53,7 +53,10 @@ const copyCommonJs = {
 /** Our chunks have no side effects, so such an import only loads a file, and makes esbuild warn. Line numbers stay. */
 const dropBareImports = {
   name: 'drop-bare-imports',
-  renderChunk: (code) => ({ code: code.replaceAll(/^import "\.[^"]+";$/gm, ''), map: null }),
+  generateBundle(_options, files) {
+    for (const file of Object.values(files))
+      if (file.type === 'chunk') file.code = file.code.replaceAll(/^import "\.[^"]+";$/gm, '');
+  },
 };
 
 export default {
