@@ -1,5 +1,5 @@
 /** What heartbeats may cost during a fault. */
-import type { Observed } from '../../src/swarm/program/guarantees/connectivity.ts';
+import { lists, type Observed } from '../../src/swarm/program/guarantees/connectivity.ts';
 import { wrong } from '../../src/swarm/program/guarantees/ring-rules.ts';
 import type { Rule } from '../../src/swarm/program/guarantees/watch.ts';
 
@@ -30,7 +30,12 @@ export function costRule(writeIntervalMs: number): Rule {
         const ageMs = network.ageMs(one);
         const window = (windows.get(one) ?? []).filter((old) => old.ageMs >= ageMs - WINDOW_MS);
         windows.set(one, [...window, { ageMs, bytes }]);
-        if (bytes - (window[0]?.bytes ?? bytes) > maxBytes)
+        // Gossip for a predecessor reaches this process for as long as some member lists that predecessor.
+        const predecessors = network.processes.filter(
+          (old) =>
+            old !== one && old.replica === one.replica && running.some((by) => lists(by, old)),
+        );
+        if (bytes - (window[0]?.bytes ?? bytes) > maxBytes * (1 + predecessors.length))
           yield wrong(`${one.owner.name} received too much gossip`, BURST_MS);
       }
     },

@@ -31,8 +31,9 @@ const REGRESSIONS = [
   300_029, // the members of a sole seed close without leaving, which delays a handover
   300_034, // a sole seed on loopback stops, and returns at a port of its own choice
   300_154, // gossip announces a sole seed that has crashed and restarted, before it has any state
-  7_310_037, // after a crash loop, a member gets a copy of each write for each of its predecessors
   9_140_009, // the same once they are dead, since gossip also goes to dead members
+  9_140_047, // after a crash loop in a partition, a member gets the gossip for its listed predecessors
+  9_140_088, // the same after two restarts
   1_798_874_078, // the only peer of a newcomer with `handover` hangs
 ];
 const SEEDS = new Set([

@@ -1,7 +1,7 @@
 import { describe, expect, test, vi } from 'vitest';
 import { MemberTable } from '../../src/core/member-table.ts';
 import type { Delegate } from '../../src/delegate.ts';
-import { alive, dead, Harness, left } from './harness.ts';
+import { alive, dead, Harness, left, suspect } from './harness.ts';
 
 const GOSSIP = { gossipIntervalMs: 200 };
 
@@ -237,6 +237,21 @@ describe('gossip', () => {
       expect(harness.sent().map(({ to }) => to)).toEqual(Array(5 * copies).fill('10.0.0.2:7946'));
     },
   );
+
+  test('a member with suspected predecessors at its address gets one copy of a new broadcast, G-84', () => {
+    const harness = new Harness({
+      config: { ...GOSSIP, gossipNodes: 1, probeIntervalMs: 1000 },
+      delegates: { delegate: delegate([Uint8Array.of(1)]) },
+    });
+    const { addr } = alive('b');
+    harness.receive(...[...'bcd'].map((name) => alive(name, 1, { addr })), alive('e'));
+    harness.receive(suspect('c'), suspect('d'));
+    harness.effects();
+    harness.run((core, now) => core.notifyBroadcasts(now));
+    harness.advance(0);
+    const targets = harness.sent().map(({ to }) => to);
+    expect(targets.sort()).toEqual(['10.0.0.2:7946', '10.0.0.5:7946']);
+  });
 
   test('a member that has lost all others does not scan the table for each of them', () => {
     const names = [...'bcdefghijklmnopqrstuvwxyz'];
