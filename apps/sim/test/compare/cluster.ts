@@ -48,6 +48,7 @@ const CALM_MS = 15_000;
 /** Longer than a failover with the defaults. */
 const SETTLE_MS = 20_000;
 const READY_LIMIT_MS = 90_000;
+const MERGE_LIMIT_MS = 120_000;
 
 export async function measure(
   { spec, isCold, run }: Situation,
@@ -143,6 +144,16 @@ export class Cluster {
     await this.#updateBackends();
     await this.sim.advance(500);
     for (const one of replicas) one.remove();
+  }
+
+  /** Measures the time until all members list each other. */
+  async untilMerged(): Promise<void> {
+    const { sim, members } = this;
+    const startMs = sim.now;
+    const listsAll = ({ process }: SupervisedReplica) =>
+      process.joins.memberlist.members().length === members.length;
+    await sim.until(() => members.every(listsAll), { within: MERGE_LIMIT_MS });
+    this.#meter.figures.merge = (sim.now - startMs) / 1000;
   }
 
   /** Writes new values of 1 kB each. */

@@ -11,6 +11,7 @@ export const FIGURES = {
   noOrdered: { text: 'seconds in which a key has no task with `handover`', margin: 0.5 },
   aborts: { text: 'aborted tasks', margin: 2 },
   ready: { text: 'the longest time to ready, in seconds', margin: 0.3 },
+  merge: { text: 'seconds from the end of a partition until all list each other', margin: 1 },
   kB: { text: 'kilobytes that all processes send', margin: 50 },
   warnings: { text: 'logged warnings and errors', margin: 2 },
   firstRead: { text: 'values that newcomers lack at their first read', margin: 0 },

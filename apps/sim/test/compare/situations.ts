@@ -33,6 +33,8 @@ export const SITUATIONS: Readonly<Record<string, Situation>> = {
   },
   'partition-6s': { run: (cluster) => partition(cluster, '6s') },
   'partition-45s': { run: (cluster) => partition(cluster, '45s') },
+  // The sides forget each other, and only the seed brings them together.
+  'partition-4m': { spec: { join: SEEDS[0] }, run: (cluster) => partition(cluster, '4m') },
   'lost-machine': { run: async ({ workers }) => workers[1].remove() },
   'crash-loop': { run: ({ sim, workers }) => sim.crashLoop(workers[1]) },
   'crash-new-address': { run: restartElsewhere },
@@ -132,7 +134,7 @@ async function partition(cluster: Cluster, duration: string): Promise<void> {
   await cluster.sim.advance(duration);
   fault.heal();
   // A lost write waits for a push/pull.
-  await cluster.sim.advance('30s');
+  await Promise.all([cluster.sim.advance('30s'), cluster.untilMerged()]);
 }
 
 async function restartElsewhere(cluster: Cluster): Promise<void> {

@@ -15,6 +15,7 @@ import { createContext, type GossipCoreOptions } from './create-context.ts';
 import { Gossiper } from './gossiper.ts';
 import { memberOf, understands } from './identity.ts';
 import { Membership } from './membership.ts';
+import { MergeRepair } from './merge-repair.ts';
 import { Outbox } from './outbox.ts';
 import { isGone } from './precedence.ts';
 import { Prober } from './prober.ts';
@@ -37,6 +38,7 @@ export class GossipCore {
   readonly #responder: Responder;
   readonly #gossiper: Gossiper;
   readonly #pushPuller: PushPuller;
+  readonly #mergeRepair: MergeRepair;
   #effects: Effect[] = [];
   #inTurn = false;
 
@@ -49,6 +51,7 @@ export class GossipCore {
     this.#responder = new Responder(this.#context, this.#outbox);
     this.#gossiper = new Gossiper(this.#context, this.#membership, this.#outbox);
     this.#pushPuller = new PushPuller(this.#context, this.#membership);
+    this.#mergeRepair = new MergeRepair(this.#context, this.#membership);
   }
 
   /**
@@ -366,6 +369,7 @@ export class GossipCore {
     } finally {
       this.#prober.arm(now);
       this.#gossiper.arm(now);
+      this.#mergeRepair.arm(now);
       this.#inTurn = false;
     }
   }

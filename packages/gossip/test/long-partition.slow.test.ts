@@ -1,0 +1,27 @@
+import { expect, test } from 'vitest';
+import { Cluster, seen } from './cluster.ts';
+
+const SEEDS = Array.from({ length: 12 }, (_, at) => at + 1);
+const zoned = (at: number) =>
+  ({ zone: `zone-${at % 2}`, role: at < 2 || at > 5 ? 'bridge' : 'member' }) as const;
+
+test.each([
+  ['without zones', () => undefined],
+  ['with two zones on each side', zoned],
+])('eight members list each other within 5 s of one join, %s (G-91)', async (_how, zoneOf) => {
+  const slowSeeds: number[] = [];
+  for (const seed of SEEDS) {
+    await using cluster = new Cluster({ seed, config: { probeIntervalMs: 5000 } });
+    const { nodes } = cluster;
+    for (let at = 0; at < 8; at++) {
+      const node = await cluster.add(`${seed}-${at}`, { config: { zoneRouting: zoneOf(at) } });
+      // Sides that have forgotten each other are two clusters.
+      if (at % 4 > 0) await cluster.join(node, nodes[at - (at % 4)]);
+    }
+    await cluster.runFor(60_000);
+    await cluster.join(nodes[7], nodes[0]);
+    await cluster.runFor(5000);
+    if (nodes.some((node) => seen(node).length < 8)) slowSeeds.push(seed);
+  }
+  expect(slowSeeds).toEqual([]);
+});
