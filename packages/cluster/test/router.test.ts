@@ -17,7 +17,7 @@ async function withSockets(options: object) {
   await world.runtime.runFor(1000);
   const ended = () => KEYS.filter((key) => sockets.get(key).writableEnded);
   const moved = () => KEYS.filter((key) => !router.isMine(key));
-  return { world, first, sockets, ended, moved };
+  return { world, first, router, sockets, ended, moved };
 }
 
 test('isMine skips members without a port, and follows setMeta() at once', async () => {
@@ -98,6 +98,30 @@ test('after its warning, the router no longer calls port for open sockets', asyn
   port.mockClear();
   await world.start(['c'], { meta });
   expect(port).toHaveBeenCalledTimes(0);
+});
+
+test('changes that move no key make the router look up no socket', async () => {
+  const port = vi.fn((member) => member.meta.http);
+  const { world, first } = await withSockets({ closeMovedSockets: true, port });
+  port.mockClear();
+  first.cluster.setMeta({ ...meta, load: 1 });
+  await world.start(['without-port']);
+  expect(port.mock.calls.length).toBeLessThan(KEYS.length);
+});
+
+test('a socket is closed if its key comes and goes between two checks', async () => {
+  const { world, first, router, moved } = await withSockets({ closeMovedSockets: true });
+  await world.start(['b'], { meta });
+  const url = KEYS.find(router.isMine);
+  first.cluster.setMeta({});
+  await world.runtime.runFor(150);
+  first.cluster.setMeta(meta);
+  const socket = new PassThrough();
+  await new Promise((resolve) => router.upgrade(resolve)({ url, headers: {} }, socket));
+  first.cluster.setMeta({});
+  await world.runtime.runFor(101);
+  expect(moved()).toContain(url);
+  expect(socket.writableEnded).toBe(true);
 });
 
 test('a port function that throws for a newcomer is logged, and ends no process', async () => {

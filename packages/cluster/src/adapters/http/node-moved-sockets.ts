@@ -2,6 +2,7 @@ import type { Duplex } from 'node:stream';
 import type { Timer } from '@ml/runtime';
 import { StreamError } from '@ml/transport';
 import type { Cluster } from '../../api.ts';
+import type { PortOf } from './node-upstreams.ts';
 
 /** Events would not do: a member gets none for its own `setMeta()`, nor when a member begins to leave. */
 const CHECK_INTERVAL_MS = 100;
@@ -14,19 +15,27 @@ const WARNING =
 export type WatchSocket = (socket: Duplex, hasMoved: () => boolean, toOwner?: Duplex) => void;
 
 /** Closes the upgraded sockets whose key has moved, or else warns of the first. `mustClose` is the option `closeMovedSockets`. */
-export function socketWatcher(cluster: Cluster, mustClose: boolean | undefined): WatchSocket {
+export function socketWatcher(
+  cluster: Cluster,
+  mustClose: boolean | undefined,
+  portOf: PortOf,
+): WatchSocket {
   const { log, timers } = cluster.kv.runtime;
   const checks = new Set<() => void>();
   let mustWarn = mustClose === undefined;
   let checkedMembers: Cluster['members'] | undefined;
+  let checkedServers: string | undefined;
   let timer: Timer | undefined;
 
   const checkAll = (): void => {
     // Each change of a member replaces the list.
-    if (checkedMembers === cluster.members) return;
+    if (checkedMembers === cluster.members || !(mustClose || mustWarn)) return;
     checkedMembers = cluster.members;
     try {
-      for (const check of checks) check();
+      // A check looks up an owner, and other changes, such as a load in the meta, move no key.
+      const servers = serversOf(cluster, portOf);
+      if (servers !== checkedServers) for (const check of checks) check();
+      checkedServers = servers;
     } catch (err) {
       log.error({ err }, 'ownerRouter: port failed, so moved sockets stay open');
     }
@@ -44,6 +53,8 @@ export function socketWatcher(cluster: Cluster, mustClose: boolean | undefined):
       // An owner answers the end of its input by ending its output, after all that it has written.
       stopWriting(toOwner ?? socket);
     };
+    // Otherwise the next round would miss a server that came before this socket, and has gone since.
+    checkAll();
     if (checks.size === 0) timer = timers.every(CHECK_INTERVAL_MS, checkAll);
     checks.add(check);
     socket.once('close', () => {
@@ -53,6 +64,12 @@ export function socketWatcher(cluster: Cluster, mustClose: boolean | undefined):
     // The key may have moved during the handshake.
     check();
   };
+}
+
+/** The members that can own keys, with their ports. Unlike `members`, `owners()` leaves out those that are leaving. */
+function serversOf(cluster: Cluster, portOf: PortOf): string {
+  const ports = cluster.owners('', Number.POSITIVE_INFINITY).map((one) => [one.id, portOf(one)]);
+  return ports.filter(([, port]) => port !== undefined).join();
 }
 
 /** Ends a stream that others still write to. Their next `write()` would destroy it, with all that it has yet to send. */

@@ -1,6 +1,7 @@
 import type { ClientRequest, IncomingMessage, ServerResponse } from 'node:http';
 import type { Duplex } from 'node:stream';
 import { checkOptions, errorCode, LimitedLog, MlError, optionRules } from '@ml/runtime';
+import { formatAddress } from '@ml/transport';
 import type { Cluster } from '../../api.ts';
 import { checkCluster, checkRules, refuseNull, synchronous } from '../../arguments.ts';
 import { ClusterOptionsError } from '../../errors.ts';
@@ -9,8 +10,9 @@ import { forwardedFields, framing, hasBody, hopsOf } from './node-fields.ts';
 import { exchange, passResponse, refuse } from './node-forward.ts';
 import { Marks } from './node-marks.ts';
 import { socketWatcher, type WatchSocket } from './node-moved-sockets.ts';
+import { SHARED_PORT, sharerOf } from './node-shared-port.ts';
 import { refuseUpgrade, tunnel, type UpgradeClient } from './node-tunnel.ts';
-import { type Target, Upstreams } from './node-upstreams.ts';
+import { type PortOf, type Target, Upstreams } from './node-upstreams.ts';
 
 /** RFC 9110, 9.2.2. Only these are retried. */
 const IDEMPOTENT = new Set(['GET', 'HEAD', 'OPTIONS', 'TRACE', 'PUT', 'DELETE']);
@@ -27,6 +29,7 @@ export interface OwnerRouterOptions {
   /**
    * Closes a WebSocket when its key moves, so that its client reconnects to the new owner. What was written to it gets
    * up to 3 s to arrive. Default: such sockets stay open, and the router warns once. `false` silences that warning.
+   * With `true`, the router also answers 502 for an owner that shares its HTTP address with another member.
    */
   readonly closeMovedSockets?: boolean | undefined;
 }
@@ -106,7 +109,7 @@ export function ownerRouter(cluster: Cluster, options: OwnerRouterOptions): Owne
 class Router {
   readonly #cluster: Cluster;
   readonly #key: OwnerRouterOptions['key'];
-  readonly #port: (member: ClusterMember) => number | undefined;
+  readonly #port: PortOf;
   readonly #marks: Marks;
   readonly #upstreams: Upstreams;
   readonly #watchSocket: WatchSocket;
@@ -116,10 +119,10 @@ class Router {
     const { runtime } = cluster.kv;
     this.#cluster = cluster;
     this.#key = key;
-    this.#port = port;
+    this.#port = (member) => synchronous('ownerRouter: port', port(member));
     this.#marks = new Marks(cluster);
-    this.#upstreams = new Upstreams(runtime);
-    this.#watchSocket = socketWatcher(cluster, closeMovedSockets);
+    this.#upstreams = new Upstreams(runtime, (owner) => this.#objection(owner, closeMovedSockets));
+    this.#watchSocket = socketWatcher(cluster, closeMovedSockets, this.#port);
     this.#log = new LimitedLog(runtime, { intervalMs: LOG_INTERVAL_MS });
     void this.#watch();
   }
@@ -174,12 +177,22 @@ class Router {
   /** The first owner that has a server. Undefined if that is this process, or if nobody has one. */
   ownerOf(key: string): Target | undefined {
     for (const member of this.#cluster.owners(key, Number.POSITIVE_INFINITY)) {
-      const port = synchronous('ownerRouter: port', this.#port(member));
+      const port = this.#port(member);
       if (port === undefined) continue;
       return member.id === this.#cluster.self.id
         ? undefined
         : { id: member.id, host: member.host, port };
     }
+    return undefined;
+  }
+
+  /** A program that leaves moved sockets open may not mind split keys, so it only gets a warning. */
+  #objection(owner: Target, mustRefuse: boolean | undefined): string | undefined {
+    const sharer = sharerOf(this.#cluster, owner, this.#port);
+    if (sharer === undefined) return undefined;
+    const address = formatAddress(owner);
+    if (mustRefuse) return `${owner.id} and ${sharer.id} at ${address}: ${SHARED_PORT}`;
+    this.#log.warn({ owner: owner.id, member: sharer.id, address }, SHARED_PORT);
     return undefined;
   }
 

@@ -4,6 +4,7 @@ import type { Duplex } from 'node:stream';
 import { errorCode, type Runtime, sleep, TimeoutError } from '@ml/runtime';
 import { DialError, formatAddress } from '@ml/transport';
 import { MemberGoneError } from '../../errors.ts';
+import type { ClusterMember } from '../../members/members.ts';
 import type { Fields } from './node-fields.ts';
 
 /** Time between attempts to connect to the owner, and for how long to try. */
@@ -18,6 +19,9 @@ export interface Target {
   readonly host: string;
   readonly port: number;
 }
+
+/** The port of a member's HTTP server; undefined if it has none. */
+export type PortOf = (member: ClusterMember) => number | undefined;
 
 export interface Dial {
   readonly request: IncomingMessage;
@@ -34,15 +38,20 @@ export interface Upstream {
   readonly request: ClientRequest;
 }
 
+/** Why an owner must not be dialled at present; undefined if it may be. */
+type Objection = (owner: Target) => string | undefined;
+
 /** The connections to the HTTP servers of other members. */
 export class Upstreams {
   readonly #runtime: Runtime;
+  readonly #objection: Objection;
   readonly #agent = new Agent({ keepAlive: true, timeout: IDLE_LIMIT_MS });
   /** Open requests and tunnels, by the id of the member. */
   readonly #open = new Map<string, Set<ClientRequest | Duplex>>();
 
-  constructor(runtime: Runtime) {
+  constructor(runtime: Runtime, objection: Objection) {
     this.#runtime = runtime;
+    this.#objection = objection;
   }
 
   /**
@@ -60,6 +69,12 @@ export class Upstreams {
     for (;;) {
       const owner = currentOwner();
       if (owner === undefined) return undefined;
+      const objection = this.#objection(owner);
+      if (objection !== undefined) {
+        if (clock.now() >= giveUpAt) throw new DialError('unreachable', objection);
+        await sleep(this.#runtime, RETRY_INTERVAL_MS);
+        continue;
+      }
       const { id, host, port } = owner;
       const agent = reuse && this.#agent;
       const upstream = openRequest({
