@@ -90,6 +90,10 @@ export class Room implements Resident {
     await this.#saving;
   }
 
+  discard(): void {
+    this.#stopServing();
+  }
+
   #add(client: Client, stroke: Stroke): void {
     const bytes = this.#bytes + JSON.stringify(stroke).length + 1;
     if (bytes > MAX_BOARD_BYTES) {

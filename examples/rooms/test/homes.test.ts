@@ -14,7 +14,7 @@ afterEach(async () => {
 });
 
 /** Homes whose rooms write to `story`, and end their last save when the test calls their `finishSave()`. */
-function start(story: string[], { name = 'a', idleMs = 3_600_000 } = {}) {
+function start(story: string[], { name = 'a', idleMs = 3_600_000, options = {} } = {}) {
   const moved = new Set<string>();
   const open = vi.fn(async (_key: string, lock: Lock) => {
     story.push(`${name} opens`);
@@ -34,7 +34,7 @@ function start(story: string[], { name = 'a', idleMs = 3_600_000 } = {}) {
     isMine: (key: string) => !moved.has(key),
   };
   return {
-    homes: new Homes({ cluster, router, locks: cluster.locks(), open, idleMs }),
+    homes: new Homes({ cluster, router, locks: cluster.locks(), open, idleMs, ...options }),
     moved,
     open,
   };
@@ -113,13 +113,114 @@ test('a client that waits for a lock is sent away when the key moves', async () 
 });
 
 test('a room that cannot open fails its clients, and is tried again for the next', async () => {
-  const log = vi.spyOn(console, 'error').mockImplementation(() => {});
-  onTestFinished(() => log.mockRestore());
+  const log = mute('error');
   const { homes, open } = start([]);
   open.mockRejectedValueOnce(new TypeError('no disk'));
   await expect(homes.get('x')).rejects.toThrow('no disk');
   expect(log).toHaveBeenCalledOnce();
   await expect.poll(() => homes.get('x')).toBeDefined();
+});
+
+/** Makes the next `open` wait until the test calls `arrive()`. */
+function loadSlowly(open) {
+  const room = { isIdle: true, close: vi.fn(async () => {}), discard: vi.fn() };
+  let arrive = () => {};
+  const started = new Promise<Lock>((start) => {
+    open.mockImplementationOnce((_key: string, lock: Lock) => {
+      start(lock);
+      return new Promise((resolve) => {
+        arrive = () => resolve(room);
+      });
+    });
+  });
+  return { room, started, arrive: () => arrive() };
+}
+
+function mute(level: 'error' | 'warn') {
+  const log = vi.spyOn(console, level).mockImplementation(() => {});
+  onTestFinished(() => log.mockRestore());
+  return log;
+}
+
+test('an open that hangs is given up, and its room is discarded if it still arrives', async () => {
+  mute('error');
+  const { homes, open } = start([], { options: { openTimeoutMs: 20 } });
+  const { room, arrive } = loadSlowly(open);
+  await expect(homes.get('x')).rejects.toThrow('open() took longer than 20 ms');
+  await expect.poll(() => homes.get('x')).toBeDefined();
+  arrive();
+  await expect.poll(() => room.discard).toHaveBeenCalledOnce();
+  expect(room.close).not.toHaveBeenCalled();
+  expect(await homes.get('x')).not.toBe(room);
+});
+
+test('a room that loses its lock while it loads is discarded', async () => {
+  const { homes, open } = start([]);
+  const { room, started, arrive } = loadSlowly(open);
+  const waiting = homes.get('x');
+  await (await started).release();
+  arrive();
+  expect(await waiting).toBeUndefined();
+  expect(room.discard).toHaveBeenCalledOnce();
+  expect(room.close).not.toHaveBeenCalled();
+});
+
+test('a room keeps its lock while it loads, even if its key moves', async () => {
+  const { homes, moved, open } = start([]);
+  const { room, started, arrive } = loadSlowly(open);
+  const waiting = homes.get('x');
+  await started;
+  moved.add('x');
+  sweep();
+  expect(await waiting).toBeUndefined();
+  expect(await cluster.locks().acquire('home:x', { ifAvailable: true })).toBeNull();
+  arrive();
+  await cluster.locks().acquire('home:x');
+  expect(room.close).toHaveBeenCalledOnce();
+});
+
+test('a room may take longer to open than idleMs, which begins when it is open', async () => {
+  const { homes, open } = start([], { idleMs: 5000 });
+  const { room, started, arrive } = loadSlowly(open);
+  const waiting = homes.get('x');
+  await started;
+  using _clock = vi.spyOn(performance, 'now').mockReturnValue(performance.now() + 6000);
+  sweep();
+  arrive();
+  expect(await waiting).toBe(room);
+  sweep();
+  expect(await homes.get('x')).toBe(room);
+});
+
+test.for([0, Number.NaN, Number.POSITIVE_INFINITY])('openTimeoutMs: %s is refused', (value) => {
+  expect(() => start([], { options: { openTimeoutMs: value } })).toThrow('openTimeoutMs is');
+});
+
+test('a close that hangs is logged, and keeps its lock', async () => {
+  const log = mute('warn');
+  const story: string[] = [];
+  const { homes } = start(story);
+  await homes.get('x');
+  using timers = vi.spyOn(globalThis, 'setTimeout');
+  void homes.close();
+  await expect.poll(() => story).toContain('a closes');
+  for (const [run, delayMs] of timers.mock.calls) if (delayMs === 10_000) run();
+  expect(log).toHaveBeenCalledExactlyOnceWith(expect.stringContaining('close() of "home:x"'));
+  expect(await cluster.locks().acquire('home:x', { ifAvailable: true })).toBeNull();
+});
+
+test('rooms of different kinds share no lock', async () => {
+  const kinds = [
+    [undefined, 'a:x'],
+    ['home', 'a:x'],
+    ['home:a', 'x'],
+    ['a', 'x'],
+    ['b', 'x'],
+  ];
+  const rooms = kinds.map(([name, key]) => start([], { options: { name } }).homes.get(key));
+  const locks = (await Promise.all(rooms)).map((room) => room?.lock.name);
+  expect(new Set(locks).size).toBe(kinds.length);
+  expect(locks[0]).toBe('home:a:x');
 });
 
 test('close() waits for the saves, and opens nothing more', async () => {
