@@ -61,11 +61,27 @@ test.each([
     const reason = expect.stringMatching(`seed 10.0.0.1:7946 refuses .*${cause}.*security.md`);
     for (const time of ['1s', '90s'])
       expect(await after(time)).toEqual({ reason, valuesWait: true, members: 1, starts: 0 });
+    expect(
+      sim.logs(/starting (alone|without)/).filter(({ replica }) => replica === 'node-1'),
+    ).toEqual([]);
     expect(await after('0s', 'node-0')).toMatchObject({ reason: undefined });
     await sim.kill('node-0');
     expect(await after('20s')).toMatchObject({ reason: undefined, valuesWait: false, starts: 1 });
   },
 );
+
+test('beside another label on its own machine, a member is alone and names that process', async () => {
+  const sim = await simulate({
+    replicas: 1,
+    program: program(`import { joinKv } from '@ml/kv/node';
+      const options = { host: '127.0.0.1', join: '127.0.0.1:7946,127.0.0.1:7947' };
+      await joinKv({ label: 'shop', ...options });
+      const kv = await joinKv({ label: 'shpo', ...options });
+      export const state = () => kv.joinState;`),
+  });
+  const reason = expect.stringMatching(/127.0.0.1:7946 hangs up.* another secret or label/);
+  expect(await sim.replica('node-0').call('state')).toEqual({ type: 'alone', reason });
+});
 
 test('a newcomer names overload as a cause, and joins when the seed accepts a stream', async () => {
   const { after } = await deploy({ role: 'overloaded', gossip: { limits: { maxStreams: 1 } } }, {});

@@ -70,9 +70,12 @@ export class Search implements Feature {
 
   /** This member has all that the cluster holds. */
   end(): void {
-    const { runtime } = this.#context;
+    const { runtime, kv } = this.#context;
     this.#hasEnded = true;
-    if (runtime.clock.now() < this.#endsAt) return;
+    const { joinState } = kv;
+    // A refused member does not start, and has logged the refusal.
+    const isRefused = joinState.type === 'unknown' && joinState.isRefused;
+    if (runtime.clock.now() < this.#endsAt || isRefused) return;
     const addresses = this.#unclaimedAddresses.filter((address) => !this.#hasAnswered(address));
     if (addresses.length === 0) return;
     runtime.log.warn({ addresses }, 'starting without the join addresses that have not answered');

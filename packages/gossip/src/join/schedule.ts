@@ -213,30 +213,33 @@ export class JoinSchedule implements Joining {
 
   /** @throws {FastJoinError} when too few answer and `abortIfFastJoinFails` is set */
   async atStart(): Promise<void> {
-    this.#startedAt = this.#options.runtime.clock.now();
-    await this.#fastJoin();
+    const { runtime, members, onAttemptFailed } = this.#options;
+    this.#startedAt = runtime.clock.now();
+    const err = await this.#fastJoin();
+    if (err !== undefined) onAttemptFailed?.(err);
     // A ring does not wait for the join, so it would be ready, and run its tasks, until the refusal is known.
     await this.#refusingSeeds?.start();
+    // A refused member does not start alone, and has logged the refusal.
+    if (err === undefined || onAttemptFailed !== undefined || this.refusal !== undefined) return;
+    const hasNoPeers = members().length <= 1;
+    runtime.log.warn(
+      { err },
+      hasNoPeers
+        ? 'no member reached at startup, starting alone'
+        : 'too few members reached at startup',
+    );
   }
 
-  async #fastJoin(): Promise<void> {
-    const { runtime, signal, members, abortIfFastJoinFails, onAttemptFailed } = this.#options;
+  /** Returns the failure with which the start may go on, if there is one. */
+  async #fastJoin(): Promise<FastJoinError | undefined> {
+    const { runtime, signal, abortIfFastJoinFails } = this.#options;
     try {
       const reached = await this.#joiner.fastJoin({ signal });
       runtime.log.debug({ reached }, 'reached members at startup');
+      return undefined;
     } catch (error) {
       if (abortIfFastJoinFails || !(error instanceof FastJoinError)) throw error;
-      if (onAttemptFailed !== undefined) {
-        onAttemptFailed(error);
-        return;
-      }
-      const hasNoPeers = members().length <= 1;
-      runtime.log.warn(
-        { err: error },
-        hasNoPeers
-          ? 'no member reached at startup, starting alone'
-          : 'too few members reached at startup',
-      );
+      return error;
     }
   }
 
@@ -310,7 +313,7 @@ export class JoinSchedule implements Joining {
     // It may be the sole seed of members that are about to dial it.
     if (this.#entries.length === 1 && !mayBeUnlisted)
       await sleep(runtime, SOLE_SEED_WAIT_MS, { signal });
-    let hasForeignSeed = false;
+    let foreign: Address | undefined;
     const surroundings = {
       own: member.address,
       entries: this.#entries,
@@ -318,15 +321,18 @@ export class JoinSchedule implements Joining {
       lookUp: () => seeds.lookUp({ timeoutMs: SEARCH_LIMIT_MS, signal }),
       identify: async (to: Address): Promise<Occupant> => {
         const occupant = await member.identify(to, SLOW_SEED_MS);
-        hasForeignSeed ||= occupant === 'foreign';
+        if (occupant === 'foreign') foreign ??= to;
         return occupant;
       },
     };
     const isUndecided = (): boolean => this.#peerStates === 0 && this.#alone === undefined;
     while (isUndecided() && runtime.clock.now() - this.#startedAt < SEARCH_LIMIT_MS) {
       if ((await isAlone(surroundings)) && members().length <= 1) {
-        this.#alone = { type: 'alone', reason: 'no other member runs on this machine' };
-        this.#isProvenAlone = !hasForeignSeed;
+        const reason = foreign
+          ? `no other member answers on this machine; the process at ${formatAddress(foreign)} hangs up, as one with another secret or label does`
+          : 'no other member runs on this machine';
+        this.#alone = { type: 'alone', reason };
+        this.#isProvenAlone = foreign === undefined;
       } else await sleep(runtime, ALONE_POLL_MS, { signal });
     }
   }
