@@ -34,6 +34,8 @@ function failOver(error: Error): never {
 }
 
 const kv = await joinKv({ name: NAME, host: HOST, join: JOIN.split(','), secret: CLUSTER_SECRET });
+// Without this wait, a consumer with a typo in JOIN would run every stream alone.
+await kv.ready();
 const ring = await joinRing({ kv, name: 'consumers' });
 ring.runPerKey(STREAMS, (stream, { signal }) => consume(redis, stream, signal).catch(failOver), {
   balance: true,
@@ -42,7 +44,7 @@ ring.runPerKey(STREAMS, (stream, { signal }) => consume(redis, stream, signal).c
 
 // For a readiness probe.
 const server = createServer(async (_, response) => {
-  const reason = kv.waitingFor ?? (await ring.waitingFor());
+  const reason = await ring.waitingFor();
   response.writeHead(reason === undefined ? 200 : 503).end(reason);
 }).listen(Number(PORT), HOST);
 

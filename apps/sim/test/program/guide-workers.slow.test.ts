@@ -1,0 +1,34 @@
+import { readFileSync } from 'node:fs';
+import { expect, test } from 'vitest';
+import { codeBlocks } from '../../../../tools/code-blocks.ts';
+import { simulate } from '../../src/test/index.ts';
+import { program } from './program.ts';
+
+const guide = readFileSync(new URL('../../../../docs/guides/tasks.md', import.meta.url), 'utf8');
+const worker = codeBlocks(guide).find(({ language }) => language === 'js').code;
+
+const start = (JOIN) =>
+  simulate({
+    program: program(worker),
+    replicas: 1,
+    allowCrashes: true,
+    env: { HOST: '0.0.0.0', PORT: '80', JOIN },
+  });
+
+test("the guide's worker gets ready as the first of its cluster", async () => {
+  const sim = await start('dns+workers:7946');
+  await sim.advance('20s');
+  expect((await sim.fetch('/')).status).toBe(200);
+  expect(sim.logs('polling')).not.toEqual([]);
+});
+
+// The simulator answers for each name in `join`, so these typos are in the port and in the IP address.
+test.for(['dns+workers:7964', '10.0.0.11:7946'])(
+  "with JOIN=%s, the guide's worker runs no key, and exits with the cause",
+  async (join) => {
+    const sim = await start(join);
+    await sim.advance('3m');
+    expect(sim.logs('polling')).toEqual([]);
+    expect(sim.logs(/NotReadyInTimeError.*no member has answered/)).not.toEqual([]);
+  },
+);
