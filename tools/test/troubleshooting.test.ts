@@ -5,7 +5,7 @@ import { ROOT } from '../packaging/workspace.ts';
 
 /** The code spans in the first column of each table whose first heading ends in "says". */
 function quotedMessages(page: string): readonly string[] {
-  const tables = page.replaceAll('\r\n', '\n').match(/^\| [\w ]+ says \|.*\n(\|.*\n)+/gm) ?? [];
+  const tables = page.replaceAll('\r\n', '\n').match(/^\| [\w, ]+ says \|.*\n(\|.*\n)+/gm) ?? [];
   return tables
     .flatMap((table) => table.trim().split('\n').slice(2))
     .flatMap((row) => {
