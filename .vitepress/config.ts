@@ -28,7 +28,7 @@ export default defineConfig({
   description: 'Memberlist, a gossip key-value store and hash rings for Node',
   // Without .cache, the search for pages would follow every symlink in the node_modules of past releases.
   srcExclude: ['README.md', '.cache/**', 'interop/**', 'bundle/**', 'packages/*/api/**'],
-  rewrites: (page) => page.replace(/README\.md$/, 'index.md').replace('docs/index.md', 'index.md'),
+  rewrites: (page) => page.replace(/README\.md$|^docs\/home\.md$/, 'index.md'),
   cleanUrls: true,
   head: [['link', { rel: 'icon', href: 'data:,' }]],
   markdown: { anchor: { slugify }, config: (md) => repositoryLinks(md, root, host) },
@@ -50,15 +50,14 @@ export default defineConfig({
     docFooter: { prev: false, next: false },
     nav: [
       { text: 'Concepts', link: '/docs/concepts' },
-      { text: 'Packages', link: '/packages/gossip/' },
-      { text: 'Tutorial', link: '/docs/guides/workers' },
-      { text: 'Your service', link: '/docs/guides/production' },
-      { text: 'Operate', link: '/docs/guides/observe' },
-      { text: 'Simulate', link: '/docs/guides/test-your-program' },
+      { text: 'Packages', link: '/docs/guides/workers' },
+      { text: 'Server', link: '/docs/guides/configure-memberlist' },
+      { text: 'Scenarios', link: '/docs/guides/write-a-scenario' },
+      { text: 'All pages', link: '/docs/' },
     ],
     ...(host === undefined ? {} : { socialLinks: [{ icon: 'git', link: host }] }),
     sidebar: [
-      section('Start', 'docs', 'concepts guides/workers guides/troubleshooting'),
+      section('Start', 'docs', 'README concepts guides/workers guides/troubleshooting'),
       section('Rings and the store', 'docs/guides', 'assemble tasks codecs'),
       section(
         'Your service',

@@ -29,6 +29,7 @@ const firstBlock = (page: string, language: string) => blocksOf(page, language)[
 const soon = (what: string, terminals: Terminals, check: () => unknown) =>
   eventually(check, { what, withinMs: 240_000, everyMs: 500, detail: () => terminals.output() });
 
+const CONFIGURE_GUIDE = 'docs/guides/configure-memberlist.md';
 const SCENARIO_GUIDE = 'docs/guides/write-a-scenario.md';
 // CI runs `npm test` itself, and interop/packaging the installations.
 const README = commandsOf(read('README.md')).filter((line) => !/^npm (test$|install )/.test(line));
@@ -36,9 +37,13 @@ const [
   start = '',
   firstServer = '',
   secondServer = '',
+  listMembers = '',
+  scrape = '',
+  advise = '',
+  runScenario = '',
   observe = '',
   showRing = '',
-  ...simulations
+  ...unrunCommands
 ] = README;
 const backup = blocksOf('packages/cluster/README.md', 'js').find((code) => code.includes('cron'));
 const [worker = '', ...unrunPrograms] = blocksOf('README.md', 'js');
@@ -71,13 +76,16 @@ beforeAll(async () => {
   writeFileSync(join(project, 'package.json'), '{}');
   writeFileSync(join(project, 'backup.mjs'), backup);
   writeFileSync(join(project, 'worker.mjs'), worker);
+  writeFileSync(join(project, 'outage.yaml'), firstBlock('README.md', 'yaml'));
   for (const [at, name] of ['pyroscope.yaml', 'zone.yaml'].entries())
     writeFileSync(join(project, name), blocksOf(SCENARIO_GUIDE, 'yaml')[at]);
 }, BUILD_LIMIT_MS);
 afterAll(() => rmSync(project, { recursive: true, force: true }));
 
 test('no program of the README, no command of the console guide and no example is left out', () => {
-  expect([...unrunPrograms, ...unrun]).toEqual([]);
+  expect([...unrunPrograms, ...unrunCommands, ...unrun]).toEqual([]);
+  // configure.interop.ts runs the guide's query in Prometheus.
+  expect(blocksOf('README.md', 'promql')).toEqual(blocksOf(CONFIGURE_GUIDE, 'promql'));
   const examples = readdirSync(join(REPOSITORY_DIR, 'examples')).filter((name) =>
     existsSync(join(REPOSITORY_DIR, 'examples', name, 'README.md')),
   );
@@ -102,7 +110,8 @@ describe.concurrent('as written', { timeout: 900_000 }, () => {
   test('the simulations pass, and write their reports', async () => {
     await using terminals = await Terminals.in(project);
     for (const command of [
-      ...simulations,
+      advise,
+      runScenario,
       'npx ml-sim run backup.mjs',
       ...commandsOf(read(SCENARIO_GUIDE)),
     ]) {
@@ -114,16 +123,19 @@ describe.concurrent('as written', { timeout: 900_000 }, () => {
       expect(withoutValues(terminals.output())).toContain(withoutValues(shown));
     }
     const reports = readdirSync(project).filter((file) => file.endsWith('.html'));
-    expect(reports).toEqual(['backup.sim.html', 'crash.html', 'mine.html', 'zone.html']);
+    expect(reports).toEqual(['backup.sim.html', 'mine.html', 'outage.html', 'zone.html']);
   });
 
   test('the first two members of the README and configure-memberlist.md find each other', async () => {
     await using terminals = await Terminals.in(project);
-    const commands = firstBlock('docs/guides/configure-memberlist.md', 'sh').trim().split('\n');
+    const commands = firstBlock(CONFIGURE_GUIDE, 'sh').trim().split('\n');
     expect(commands).toEqual([firstServer, secondServer]);
     for (const command of commands) await terminals.start(command);
     await soon('two members', terminals, async () =>
-      expect((await terminals.run('npx ml-server members')).match(/ alive /g)).toHaveLength(2),
+      expect((await terminals.run(listMembers)).match(/ alive /g)).toHaveLength(2),
+    );
+    await soon('a heartbeat', terminals, async () =>
+      expect(await terminals.run(scrape)).toMatch(/state="ACTIVE".* [1-9]\d{9}$/m),
     );
   });
 

@@ -34,7 +34,7 @@ const PAGES = [
 /** Pages of which a test runs every block in the given languages. */
 const RUN_BY_A_TEST: readonly (readonly [page: RegExp, languages: string, test: string])[] = [
   // Its `npm install` lines have placeholders: interop/packaging runs them with real paths.
-  [/^README\.md$/, 'js sh', 'interop/manual/commands.interop.ts'],
+  [/^README\.md$/, 'js sh yaml promql', 'interop/manual/commands.interop.ts'],
   [/^docs\/reference\/commands\.md$/, 'text', 'tools/test/net/gen-docs.test.ts'],
   [/^docs\/guides\/install\.md$/, 'sh', 'interop/packaging/git.install.ts'],
   [/^docs\/guides\/console\.md$/, 'sh', 'interop/manual/commands.interop.ts'],

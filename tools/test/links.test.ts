@@ -47,8 +47,15 @@ test('each link to a heading of the manual finds it', () => {
       link: (path ? posix.join(posix.dirname(page), path) : page) + anchor,
     })),
   );
-  expect(links).toContainEqual({ page: 'README.md', link: 'README.md#packages' });
+  expect(links).toContainEqual({ page: 'README.md', link: 'README.md#use-the-packages' });
   expect(links.filter(({ link }) => !leadsToText(link))).toEqual([]);
+});
+
+test('the index lists every guide and reference page', () => {
+  const pages = FILES.filter((path) => /^docs\/(guides|reference)\/.*\.md$/.test(path));
+  const index = read('docs/README.md');
+  expect(pages).toContain('docs/guides/assemble.md');
+  expect(pages.filter((page) => !index.includes(`](${page.slice('docs/'.length)})`))).toEqual([]);
 });
 
 test('each page that the source, an alert or a manifest names exists, with its heading', () => {
