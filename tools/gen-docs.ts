@@ -10,6 +10,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { argv, exit } from 'node:process';
 import { fileURLToPath } from 'node:url';
 import { rootSection } from '../apps/server/src/cli/root-section.ts';
+import { withUnsetMeanings } from '../apps/server/src/cli/unset-options.ts';
 import { metricCatalog } from '../apps/server/test/support/metric-catalog.ts';
 import { postgresStore } from '../packages/cluster/src/adapters/postgres.ts';
 import { joinCluster } from '../packages/cluster/src/index.ts';
@@ -44,9 +45,12 @@ Every option of \`ml-server\` is a flag and, unless the table says otherwise, a 
 \`-config.file\` names. Flags win over the file, the file over defaults. A repeated flag of a list adds to the list
 of the file. Durations are written as in Go: \`200ms\`, \`1m30s\`. Unknown flags and keys are errors.
 
+Where the default is \`not set\`, writing any value changes the behaviour beside a Grafana product. An explicit \`-ring.mode\` wins over an
+implied one.
+
 \`/config\` on a running node shows what it runs with, and \`/config?mode=diff\` only what differs from the defaults.
 
-${renderReference(rootSection).trimEnd()}
+${renderReference(withUnsetMeanings(rootSection)).trimEnd()}
 `;
 }
 

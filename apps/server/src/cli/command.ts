@@ -7,7 +7,6 @@ import {
   option,
   type ParsedFlags,
   renderHelp,
-  renderYaml,
   type SectionOf,
   section,
 } from '@ml/config';
@@ -19,8 +18,10 @@ import { type ServerConfig, serverSection } from '../config/server-config.ts';
 import type { Skipped } from '../config/skipped.ts';
 import type { ProductUrls } from '../watch/late-configs.ts';
 import { CONSOLE_USAGE, readConsoleConfig, splitAddresses } from './console-command.ts';
+import { printedConfig } from './printed-config.ts';
 import { isOn, productRequestsOf, readConfig, readFlags } from './read-config.ts';
 import { rootSection } from './root-section.ts';
+import { withUnsetMeanings } from './unset-options.ts';
 import {
   readVerb,
   unknownCommand,
@@ -170,8 +171,9 @@ export function readCommand(
   if (requests.length > fetched.length) return { type: 'fetch', requests };
   const files = new Map<string, string>();
   const read = (answers: readonly Fetched[]) => readConfig({ ...flags, files }, env, ...answers);
-  const { isPrinted, config, knowledge, skipped } = read(fetched);
-  if (isPrinted) return { type: 'printConfig', yaml: renderYaml(serverSection, config), skipped };
+  const loaded = read(fetched);
+  const { isPrinted, config, knowledge, skipped } = loaded;
+  if (isPrinted) return { type: 'printConfig', yaml: printedConfig(loaded), skipped };
   const readAgain = (): ServerConfig => readConfig(flags, env, ...fetched).config;
   const urls = { requests, fetched, fetch: fetchProductConfig, read };
   return { type: 'run', config, readAgain, knowledge, skipped, urls };
@@ -182,7 +184,7 @@ function informative(flags: ParsedFlags): Command | undefined {
   if (isOn(flags, 'version')) return { type: 'version' };
   const all = isOn(flags, 'help-all');
   if (!all && !isOn(flags, 'help')) return undefined;
-  return { type: 'help', text: USAGE + renderHelp(rootSection, { all }) };
+  return { type: 'help', text: USAGE + renderHelp(withUnsetMeanings(rootSection), { all }) };
 }
 
 function readDevCommand(argv: readonly string[]): Command {

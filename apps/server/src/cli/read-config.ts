@@ -8,6 +8,7 @@ import {
   parseDuration,
   parseFlags,
   rejoinFlags,
+  renderYaml,
 } from '@ml/config';
 import { ringKeyOf } from '@ml/ring/config';
 import {
@@ -18,7 +19,7 @@ import {
 } from '../config/config-source.ts';
 import { configWithoutSecret } from '../config/own-secret.ts';
 import type { RingKnowledge } from '../config/ring-knowledge.ts';
-import type { ServerConfig } from '../config/server-config.ts';
+import { type ServerConfig, serverSection } from '../config/server-config.ts';
 import { type Skipped, skippedOf } from '../config/skipped.ts';
 import { redacted } from '../contract/credentials.ts';
 import { expandAs } from '../products/expand-env.ts';
@@ -28,6 +29,7 @@ import { chartOf, parseYaml, productIn } from '../products/product-file.ts';
 import { ProductSettings } from '../products/settings.ts';
 import { productPlaces, readProductTexts } from './product-texts.ts';
 import { rootSection } from './root-section.ts';
+import { INHERITED, INHERITED_DURATIONS, OF_OBSERVERS, OF_PRODUCTS } from './unset-options.ts';
 
 /** The flags of a node. */
 export interface NodeFlags extends ParsedFlags {
@@ -43,6 +45,8 @@ export interface Loaded {
   readonly knowledge: RingKnowledge;
   readonly skipped: Skipped;
   readonly isPrinted: boolean;
+  /** The flags of the options that were set, or inherited from the product. */
+  readonly given: ReadonlySet<string>;
 }
 
 /** The default of all products. */
@@ -51,15 +55,8 @@ const GOSSIP_PORT = 7946;
 const IN_PRODUCT_FILE = '-product.config, ';
 const HELM_VALUES =
   '-product.config holds Helm values, which lack what the chart sets, so all settings are assumed: give the URL of a distributor';
-/** What every member of the product's cluster shares. Addresses and names are those of one process. */
-const INHERITED = /^memberlist\.(join$|cluster-label|tls-)/;
-/** With other values, an observer would time out sooner than the product, or keep other tombstones. */
-const INHERITED_DURATIONS = /^memberlist\.(stream|left-ingesters)-timeout$/;
-/** Options that an observer uses. Any other `-ring.*` option asks for a member. */
-const OF_OBSERVERS =
-  /^ring\.(prefix|heartbeat-timeout|partition-rings|observe|replication-factor|zone-awareness-enabled|excluded-zones)$/;
-/** Those of them that do not speak of a ring of our own: Pyroscope and Loki have the first two for their ingesters. */
-const OF_PRODUCTS = /^ring\.(prefix|heartbeat-timeout|partition-rings)$/;
+/** A file with more options than this was printed, so an empty value in it is no sign of a lost variable. */
+const MOST_WRITTEN = 50;
 const EMPTY_SECRET_FILE =
   '-secret.file is empty, perhaps from an unset variable: gossip is not secured by it. Give the path of a file, or remove the flag';
 
@@ -136,7 +133,7 @@ export function readConfig(
         onIgnoredKey,
       }),
     );
-  load(flags, (error) => unknownKeys.push(error));
+  const written = load(flags, (error) => unknownKeys.push(error));
 
   const tree = parseYaml(shared || !isExpanding ? yaml : yaml.replace(/\$\{[^}\n]*\}+/g, 'x'));
   const own = new ProductSettings(tree);
@@ -145,7 +142,12 @@ export function readConfig(
     flags.texts.has(flag) || (yamlPath !== undefined && own.below({ yaml: yamlPath }).size > 0);
   const explicit = options.filter(isSet).map(({ flag }) => flag);
 
-  const productFlags = new Map(flags.foreign);
+  // Products have some of our flags, such as -ring.prefix. In an observer's own file, their keys mean the same.
+  const isObserversFile = file !== undefined && !shared && written.ring.mode === 'observer';
+  const productFlags = new Map([
+    ...(isObserversFile ? changedTexts(written) : []),
+    ...flags.foreign,
+  ]);
   for (const [flag, texts] of flags.texts) productFlags.set(flag, texts.join());
   const texts = new Map(flags.texts);
   let product: Product | undefined;
@@ -183,7 +185,11 @@ export function readConfig(
     sources.every(({ usedFlags }) => !usedFlags.has(flag)),
   );
   const skipped = skippedOf(unusedFlags, unknownKeys, known, own);
-  const isSecretEmpty = explicit.includes('secret.file') && config.secret.file === '';
+  const isSecretPrinted =
+    explicit.length > MOST_WRITTEN &&
+    !flags.texts.has('secret.file') &&
+    own.below({ yaml: 'secret.file' }).get('') === '';
+  const isSecretEmpty = explicit.includes('secret.file') && !config.secret.file && !isSecretPrinted;
   const warnings = [
     ...skipped.warnings,
     ...given.warnings,
@@ -243,7 +249,18 @@ export function readConfig(
     },
     skipped: { ...skipped, warnings, unread: given.unread },
     isPrinted: program.printConfig,
+    given: new Set([...explicit, ...texts.keys()]),
   };
+}
+
+/** The options that differ from their defaults, as their flags would give them. */
+function changedTexts(config: ServerConfig): readonly (readonly [string, string])[] {
+  const changed = new ProductSettings(
+    parseYaml(renderYaml(serverSection, config, { show: 'changed' })),
+  );
+  return describeOptions(serverSection)
+    .filter(({ yamlPath }) => yamlPath !== undefined && changed.has(yamlPath))
+    .map(({ flag, yamlPath: yaml = '' }) => [flag, [...changed.below({ yaml }).values()].join()]);
 }
 
 /** Where the process behind a URL listens, which may not be the port of the URL. Undefined for a file. */
@@ -285,7 +302,7 @@ function inherited(
 
 /** @throws {ConfigError} for options of the health check or the values that would have no effect */
 function checkMemberFlags(
-  { healthCheck, ring }: ServerConfig,
+  { healthCheck, ring, values }: ServerConfig,
   observes: boolean,
   explicit: readonly string[],
 ): void {
@@ -295,7 +312,7 @@ function checkMemberFlags(
   };
   const other = explicit.find((one) => one.startsWith('health-check.'));
   if (other !== undefined && !explicit.includes(flag)) refuse(`-${other} needs -${flag}`);
-  if (explicit.includes('values.file-path') && (observes || ring.mode === 'observer')) {
+  if (values.filePath !== '' && (observes || ring.mode === 'observer')) {
     const message =
       '-values.file-path has no effect in an observer, which hands no stored values to others: remove it, or set -ring.mode=member';
     throw new ConfigError([{ source: 'check', flag: 'values.file-path', message }]);

@@ -116,7 +116,7 @@ const programSection: SectionOf<ProgramConfig> = section({
     flag: 'print.config',
     yaml: false,
     default: false,
-    help: 'Print the resulting configuration as YAML, with secrets hidden, and exit.',
+    help: 'Print the resulting configuration as YAML, with secrets hidden, and exit. With the same -product.* flags, it works as -config.file.',
   }),
 });
 

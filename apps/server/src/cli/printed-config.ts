@@ -1,0 +1,24 @@
+import { describeOptions, renderYaml } from '@ml/config';
+import { parseDocument } from 'yaml';
+import { serverSection } from '../config/server-config.ts';
+import type { Loaded } from './read-config.ts';
+import { unsetMeaning } from './unset-options.ts';
+
+/**
+ * The output of `-print.config`. As a `-config.file`, each key in it counts as set. So an observer's lacks the keys that would
+ * then override the product's settings, pin the main ring or keep a port from moving.
+ */
+export function printedConfig({ config, knowledge, given }: Loaded): string {
+  const yaml = renderYaml(serverSection, config);
+  if (config.ring.mode !== 'observer') return yaml;
+  const document = parseDocument(yaml);
+  for (const option of describeOptions(serverSection)) {
+    const path = option.yamlPath?.split('.') ?? [];
+    const matters = path[0] === 'ring' || (knowledge.product && unsetMeaning(option));
+    if (!matters || option.flag === 'ring.mode') continue;
+    if (!given.has(option.flag)) document.deleteIn(path);
+    // An empty list would count as not set.
+    else if (String(document.getIn(path)) === '[]') document.setIn(path, '');
+  }
+  return String(document);
+}

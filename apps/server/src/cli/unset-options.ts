@@ -1,0 +1,50 @@
+// The options whose absence means something else than their default written out.
+import { describeOptions, type Section } from '@ml/config';
+
+/** What every member of the product's cluster shares. Addresses and names are those of one process. */
+export const INHERITED: RegExp = /^memberlist\.(join$|cluster-label|tls-)/;
+/** With other values, an observer would time out sooner than the product, or keep other tombstones. */
+export const INHERITED_DURATIONS: RegExp = /^memberlist\.(stream|left-ingesters)-timeout$/;
+/** Options that an observer uses. Any other `-ring.*` option asks for a member. */
+export const OF_OBSERVERS: RegExp =
+  /^ring\.(prefix|heartbeat-timeout|partition-rings|observe|replication-factor|zone-awareness-enabled|excluded-zones)$/;
+/** Those of them that do not speak of a ring of our own: Pyroscope and Loki have the first two for their ingesters. */
+export const OF_PRODUCTS: RegExp = /^ring\.(prefix|heartbeat-timeout|partition-rings)$/;
+
+/** What not setting an option means, by the first pattern that matches its flag. `DEFAULT` stands for its default. */
+const MEANINGS: readonly (readonly [RegExp, string | undefined])[] = [
+  [/^ring\.(partition-rings|observe)$/, undefined],
+  [/^ring\.mode$/, 'observer beside a product, else DEFAULT'],
+  [/^ring\.key$/, "DEFAULT, or the product's main ring. If set, implies -ring.mode=member"],
+  [/^memberlist\.join$/, "the product's, else the hosts of its URLs"],
+  [OF_OBSERVERS, "the product's or the observed instances', else DEFAULT"],
+  [INHERITED, "the product's, else DEFAULT"],
+  [INHERITED_DURATIONS, "the product's, else DEFAULT"],
+  [/^ring\./, 'DEFAULT. If set, implies -ring.mode=member'],
+  [
+    /^(server\.http-listen|memberlist\.bind)-port$/,
+    "DEFAULT, or in a product's observer the next free port",
+  ],
+  [/^memberlist\.advertise-port$/, 'DEFAULT. If set, -memberlist.bind-port never moves'],
+];
+
+/** Undefined: leaving the option out is the same as writing its default. */
+export function unsetMeaning(
+  option: Readonly<Record<'flag' | 'default', string>>,
+): string | undefined {
+  // Markdown would take `<hostname>` for a tag.
+  const text = option.default.replace(/[<>[\]]/g, '') || 'empty';
+  return MEANINGS.find(([flags]) => flags.test(option.flag))?.[1]?.replace('DEFAULT', text);
+}
+
+/** A section for help and reference, in which such options have the default "not set" and say what that means. */
+export function withUnsetMeanings(section: Section): Section {
+  const entries = Object.entries(section).map(([key, entry]) => {
+    if (entry.kind === 'mount')
+      return [key, { ...entry, section: withUnsetMeanings(entry.section) }];
+    const [meaning] = describeOptions({ entry }).map(unsetMeaning);
+    const help = `${entry.help} Not set: ${meaning}.`;
+    return [key, meaning === undefined ? entry : { ...entry, defaultText: 'not set', help }];
+  });
+  return Object.fromEntries(entries);
+}
