@@ -1,0 +1,40 @@
+import { clusterOptions, tcpTransportOptions } from '@ml/cluster/config';
+import { describeOptions, loadConfig } from '@ml/config';
+import { expect, test } from 'vitest';
+import { serverSection } from '../src/config/server-config.ts';
+
+/** Switches without which the options beside them have no effect. */
+const SWITCHED_ON = [
+  '-memberlist.zone-aware-routing.enabled',
+  '-memberlist.zone-aware-routing.instance-availability-zone=a',
+  '-memberlist.propagation-delay-tracker.enabled',
+  '-memberlist.tls-cert-path=a',
+  '-memberlist.tls-key-path=a',
+];
+/** By flag, where any text will not do, and else by type. */
+const OTHER_VALUES = {
+  'memberlist.compression-algorithm': 'snappy',
+  'memberlist.zone-aware-routing.role': 'bridge',
+  'memberlist.tls-min-version': 'VersionTLS13',
+  'memberlist.tls-cipher-suites': 'TLS_RSA_WITH_AES_128_GCM_SHA256',
+  string: 'other',
+  'list of strings': 'other',
+  int: '77',
+  duration: '77s',
+};
+
+function optionsOf(...flags: string[]) {
+  const config = loadConfig(serverSection, { argv: [...SWITCHED_ON, ...flags] });
+  return [clusterOptions(config, 'host'), tcpTransportOptions(config)];
+}
+
+// The compiler does not notice a missing optional setting.
+test.each(describeOptions(serverSection).filter(({ flag }) => flag.startsWith('memberlist.')))(
+  '$flag reaches the member, through memberlistKvOptions() or tcpTransportOptions()',
+  ({ flag, type }) => {
+    const isBoolean = type === 'boolean';
+    const value = isBoolean ? 'true' : (OTHER_VALUES[flag] ?? OTHER_VALUES[type]);
+    const before = isBoolean ? optionsOf(`-${flag}=false`) : optionsOf();
+    expect(optionsOf(`-${flag}=${value}`)).not.toEqual(before);
+  },
+);
