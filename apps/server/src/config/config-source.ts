@@ -4,9 +4,9 @@ import { errorCode, MlError } from '@ml/runtime';
 import { redacted, splitCredentials } from '../contract/credentials.ts';
 import { errorText } from '../contract/error-text.ts';
 import { printable } from '../contract/printable.ts';
-import { fetchWithin } from '../http/node-fetch.ts';
 import { PRODUCTS } from '../products/product.ts';
 import { productIn, unwrap } from '../products/product-file.ts';
+import { fetchWithin } from './node-fetch.ts';
 import { withoutComments } from './token-text.ts';
 
 /** As the limit of a Kubernetes ConfigMap. */

@@ -1,8 +1,8 @@
+import { fetchWithin } from '../../config/node-fetch.ts';
 import { redacted, splitCredentials } from '../../contract/credentials.ts';
 import { errorText } from '../../contract/error-text.ts';
 import { printable } from '../../contract/printable.ts';
 import type { Problem } from '../../contract/schema/common.ts';
-import { fetchWithin } from '../../http/node-fetch.ts';
 
 /** The node refused a request, or did not answer. The message says what to do. */
 export class ApiError extends Error {
