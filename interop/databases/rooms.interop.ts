@@ -6,6 +6,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { Postgres } from '../harness/postgres.ts';
 import { scratchFolder } from '../harness/scratch.ts';
 import { Painter } from './rooms/painter.ts';
+import { Route } from './rooms/route.ts';
 import { Site } from './rooms/site.ts';
 
 const ROOMS = Array.from({ length: 20 }, (_, at) => `room-${at}`);
@@ -201,6 +202,31 @@ test('rooms whose locks end with an outage of the database save, and open anew',
   await postgres.crash();
   for (const slot of slots) await site.replica(slot).line(/a lock was lost while it was held/);
   await postgres.start();
+
+  const boards = await settle();
+  expect(missingFrom(boards)).toEqual([]);
+  expect(forksOf(boards)).toEqual([]);
+});
+
+test('a replica that loses the database keeps its rooms, and loses no stroke', LONG, async () => {
+  const { site, postgres, painters, progress, settle, missingFrom, forksOf, homeSlots } =
+    await start('PostgreSQL');
+  await using route = await Route.to(`${postgres.pool().options.host}/.s.PGSQL.5432`);
+  await site.replica(0).stop();
+  await site.startWith({ DATABASE_URL: `postgres://postgres@${route.address}/postgres` }, 0);
+  await expect.poll(homeSlots, SOON).toContain(0);
+  await progress();
+
+  route.cut();
+  const viewsBefore = painters.map(({ views }) => views.length);
+  const stranded = painters.filter(({ home }) => site.slotOf(home) === 0);
+  await site.replica(0).line(/a lock was lost while it was held/);
+  await site.replica(0).line(/close\(\) of "home:room-\d+" has taken/);
+  for (const painter of stranded) {
+    const since = painter.views.slice(viewsBefore[painters.indexOf(painter)]);
+    expect(since.filter(({ home }) => site.slotOf(home) !== 0)).toEqual([]);
+  }
+  route.heal();
 
   const boards = await settle();
   expect(missingFrom(boards)).toEqual([]);

@@ -1,13 +1,17 @@
 /** Runs the programs of which the guides show excerpts. */
 import { createHash } from 'node:crypto';
+import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execPath } from 'node:process';
 import { simulate } from '@ml/sim/test';
-import { expect, test } from 'vitest';
+import { io } from 'socket.io-client';
+import { expect, onTestFinished, test } from 'vitest';
+import { WebSocket } from 'ws';
 
 import { ManagedProcess } from '../harness/managed-process.ts';
 import { FROM_SOURCE, INTEROP_DIR } from '../harness/paths.ts';
+import { freePort } from '../harness/ports.ts';
 import { Postgres } from '../harness/postgres.ts';
 import { runCommand } from '../harness/run-command.ts';
 import { scratchFolder } from '../harness/scratch.ts';
@@ -16,10 +20,17 @@ import { nodeBinary } from '../harness/sqlite.ts';
 const env = { CLUSTER_SECRET: createHash('sha256').update('manual').digest('hex') };
 const program = (name: string) => join(INTEROP_DIR, 'manual/programs', name);
 
+const ROOMS = Array.from({ length: 20 }, (_, at) => `room-${at}`);
+const SOON = { timeout: 60_000 };
+
+function start(name: string, more: Record<string, string>) {
+  const args = [...FROM_SOURCE, program(name)];
+  return ManagedProcess.start({ name, command: execPath, args, env: more });
+}
+
 /** The output of a real process that has to succeed. */
 async function outputOf(name: string, more: Record<string, string> = {}) {
-  const args = [...FROM_SOURCE, program(name)];
-  await using child = await ManagedProcess.start({ name, command: execPath, args, env: more });
+  await using child = await start(name, more);
   expect(await child.endWithin(55_000), child.tail()).toMatchObject({ code: 0 });
   return child.lines();
 }
@@ -98,6 +109,66 @@ test('the router brings a room to one replica', async () => {
   expect(sim.replicas.filter(({ memberId = '' }) => answers.has(memberId))).toHaveLength(1);
   expect(answers.size).toBe(1);
 });
+
+test('workers that share a port bring each room to one of them, on their own ports', async () => {
+  const PORT = `${await freePort()}`;
+  const seeds = [await freePort(), await freePort(), await freePort()];
+  const JOIN = seeds.map((port) => `127.0.0.1:${port}`).join();
+  await using primary = await start('router-workers.mjs', { JOIN, PORT });
+  const linesWith = (text: string) => primary.lines().filter((line) => line.includes(text));
+  await expect.poll(() => linesWith('serves'), SOON).toHaveLength(3);
+  async function enter(room: string) {
+    const socket = new WebSocket(`ws://127.0.0.1:${PORT}/${room}`);
+    const [worker] = await once(socket, 'message').finally(() => socket.terminate());
+    return String(worker);
+  }
+  async function look() {
+    const rooms = await Promise.all(ROOMS.map((room) => Promise.all(seeds.map(() => enter(room)))));
+    const split = rooms.filter((workers) => new Set(workers).size > 1).length;
+    return { split, hasSeveralOwners: new Set(rooms.flat()).size > 1 };
+  }
+  await expect.poll(look, SOON).toEqual({ split: 0, hasSeveralOwners: true });
+  await primary.stop();
+  expect(linesWith('a worker has ended with 0')).toHaveLength(3);
+  expect(linesWith('the same HTTP address')).toEqual([]);
+}, 180_000);
+
+test('Socket.IO clients of a room meet behind the router, and follow its key', async () => {
+  const [seed, ports] = [await freePort(), [await freePort(), await freePort()]];
+  const replica = async (at: number) => {
+    const CLUSTER_PORT = `${at === 0 ? seed : 0}`;
+    const more = { JOIN: `127.0.0.1:${seed}`, PORT: `${ports[at]}`, CLUSTER_PORT };
+    const child = await start('router-socket-io.mjs', more);
+    onTestFinished(() => child.kill());
+    await child.line(/^serves/);
+    return child;
+  };
+  const connect = (port: number, room: string, transports: string[]) => {
+    const client = io(`http://127.0.0.1:${port}`, { query: { room }, transports, forceNew: true });
+    onTestFinished(() => void client.close());
+    return client;
+  };
+  const homesOf = (clients) =>
+    Promise.all(clients.map((client) => client.timeout(5000).emitWithAck('where')));
+
+  await replica(0);
+  const early = ROOMS.flatMap((room) => [
+    connect(ports[0], room, ['polling', 'websocket']),
+    connect(ports[0], room, ['polling']),
+  ]);
+  await expect.poll(async () => new Set(await homesOf(early)).size, SOON).toBe(1);
+  const second = await replica(1);
+  const late = ROOMS.map((room) => connect(ports[1], room, ['websocket']));
+  async function look() {
+    const [old, fresh] = await Promise.all([homesOf(early), homesOf(late)]);
+    const split = old.filter((home, at) => home !== fresh[at >> 1]).length;
+    return { split, homes: new Set(old).size };
+  }
+  await expect.poll(look, SOON).toEqual({ split: 0, homes: 2 });
+  expect((await second.stop()).code).toBe(0);
+  expect(second.lines().join()).not.toContain('draining');
+  await expect.poll(async () => new Set(await homesOf(early)).size, SOON).toBe(1);
+}, 240_000);
 
 test("the router's program compiles in strict TypeScript", async () => {
   const flags = '--ignoreConfig --strict --noEmit --skipLibCheck --module nodenext --types node';

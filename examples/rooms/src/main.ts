@@ -46,7 +46,8 @@ const homes = new Homes({
 });
 
 const stop = new AbortController();
-const server = createServer();
+// Longer than a load balancer keeps idle connections, or it would reuse one just as Node closes it.
+const server = createServer({ keepAliveTimeout: 120_000 });
 addRoutes(server, { cluster, router, homes, stopping: stop.signal });
 // `disconnect`: the process that forked this one has died.
 for (const event of ['SIGTERM', 'SIGINT', 'disconnect']) process.on(event, () => stop.abort());

@@ -81,6 +81,11 @@ export class Site implements AsyncDisposable {
 
   /** Starts a replica in each of these slots, from 0 to 4, and resolves when they serve. */
   async start(...slots: readonly number[]): Promise<void> {
+    await this.startWith({}, ...slots);
+  }
+
+  /** As {@link start}, with variables that replace those of the site. */
+  async startWith(env: SiteOptions['env'], ...slots: readonly number[]): Promise<void> {
     const JOIN = this.#slots.map(({ cluster }) => `127.0.0.1:${cluster}`).join();
     const starts = slots.map(async (slot) => {
       const { http, cluster } = this.#slots[slot] ?? {};
@@ -88,7 +93,7 @@ export class Site implements AsyncDisposable {
         name: this.nameOf(slot),
         command: execPath,
         args: [this.#program],
-        env: { JOIN, PORT: `${http}`, CLUSTER_PORT: `${cluster}`, ...this.#env },
+        env: { JOIN, PORT: `${http}`, CLUSTER_PORT: `${cluster}`, ...this.#env, ...env },
       });
       this.#replicas.set(slot, this.#cleanup.use(replica));
       await replica.line(/^serves /, 120_000);
