@@ -4,6 +4,7 @@
 import type { DnsFault as ProgramDnsFault } from '../world/program/name-service.ts';
 import type { DnsFault as ServerDnsFault } from '../world/servers/dns.ts';
 import type { TimelineEntry } from './timeline.ts';
+import type { PROGRAMS_ONLY, SERVERS_ONLY, Verb } from './verbs.ts';
 
 /** The DNS faults that a program can have, by each of their names. */
 export const PROGRAM_DNS_FAULTS: Readonly<Partial<Record<string, ProgramDnsFault>>> = {
@@ -12,6 +13,18 @@ export const PROGRAM_DNS_FAULTS: Readonly<Partial<Record<string, ProgramDnsFault
   stale: 'stale',
   partial: 'partial',
 };
+
+/** The verbs that the engine for `ml-server` can get from {@link forServers}. */
+export type ServerVerb = Exclude<
+  Verb,
+  (typeof PROGRAMS_ONLY)[number] | 'note' | 'deploy' | 'break_link' | 'break_dns'
+>;
+
+/** The verbs that the engine for programs can get from {@link forPrograms}. */
+export type ProgramVerb = Exclude<
+  Verb,
+  keyof typeof SERVERS_ONLY | 'note' | 'rolling_update' | 'block' | 'dns'
+>;
 
 /** An entry as the engine for `ml-server` carries it out. */
 export function forServers(entry: TimelineEntry): TimelineEntry {

@@ -4,6 +4,7 @@ import { type Document, isMap, isNode, LineCounter, type Node, parseDocument } f
 import type * as z from 'zod';
 import { type Assertion, parseAssertion } from '../checks/assertion.ts';
 import { problemText, ScenarioError, type ScenarioFault } from '../errors.ts';
+import { SETTINGS_PATHS, settingsOf } from '../faults/verbs.ts';
 import { versionProblem } from '../file-version.ts';
 import { type NodeConfig, withNested } from '../legacy/first-release.ts';
 import { type SimConfig, simSection } from '../world/servers/config.ts';
@@ -176,12 +177,9 @@ function checkedConfig(name: string, text: ScenarioText): SimConfig {
   const patches: readonly (readonly [path: string, tree: ConfigTree | undefined])[] = [
     ['config', {}],
     ...text.nodes.map(({ config }, index) => [`nodes.${index}.config`, config] as const),
-    ...text.timeline.flatMap((entry, index) => [
-      [`timeline.${index}.config.set`, entry.config?.set] as const,
-      [`timeline.${index}.ip_reuse.config`, entry.ip_reuse?.config] as const,
-      [`timeline.${index}.rolling_update.config`, entry.rolling_update?.config] as const,
-      [`timeline.${index}.deploy.config`, entry.deploy?.config] as const,
-    ]),
+    ...text.timeline
+      .map(settingsOf)
+      .map((found, index) => [`timeline.${index}.${found?.path.join('.')}`, found?.block] as const),
   ];
   const errors: ScenarioFault[] = [];
   for (const [path, tree] of patches) {
@@ -324,15 +322,5 @@ function configPaths(document: Document): readonly (readonly (string | number)[]
     if (!Array.isArray(value)) return [];
     return value.flatMap((_, index) => below.map((path) => [key, index, ...path]));
   };
-  return [
-    ['config'],
-    ...listed('nodes', ['config']),
-    ...listed(
-      'timeline',
-      ['config', 'set'],
-      ['ip_reuse', 'config'],
-      ['rolling_update', 'config'],
-      ['deploy', 'config'],
-    ),
-  ];
+  return [['config'], ...listed('nodes', ['config']), ...listed('timeline', ...SETTINGS_PATHS)];
 }

@@ -2,6 +2,7 @@ import { ConfigError } from '@ml/config';
 import { errorMessage, isRecord, MlError } from '@ml/runtime';
 import { PRODUCT_NAMES, PRODUCTS } from '@ml/server/internal';
 import { ringNamedBy } from '../../checks/quantities.ts';
+import { selectorsOf, settingsOf } from '../../faults/verbs.ts';
 import { componentNames } from '../../world/product/setup.ts';
 import { overlaid } from '../../world/servers/config.ts';
 import { groupsSelected } from '../check-names.ts';
@@ -264,16 +265,10 @@ function placeOf(
 function changesOf({
   timeline,
 }: ScenarioText): readonly (Omit<Layer, 'users'> & { readonly nodes: readonly string[] })[] {
-  return timeline.flatMap(({ config, deploy, rolling_update: update, ip_reuse: reuse }, index) =>
-    (
-      [
-        [['config', 'set'], config?.set, config?.nodes],
-        [['deploy', 'config'], deploy?.config, deploy?.nodes],
-        [['rolling_update', 'config'], update?.config, update?.nodes],
-        [['ip_reuse', 'config'], reuse?.config, reuse && [reuse.of]],
-      ] as const
-    ).flatMap(([keys, block, nodes = ['all']]) =>
-      block === undefined ? [] : [{ path: ['timeline', index, ...keys], block, nodes }],
-    ),
-  );
+  return timeline.flatMap((entry, index) => {
+    const { path = [], block } = settingsOf(entry) ?? {};
+    const texts = selectorsOf(entry).map(({ text }) => text);
+    const nodes = texts.length > 0 ? texts : ['all'];
+    return block === undefined ? [] : [{ path: ['timeline', index, ...path], block, nodes }];
+  });
 }
