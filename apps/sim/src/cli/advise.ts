@@ -1,12 +1,19 @@
 import { FILE_VERSIONS } from '../file-version.ts';
 import { ms, seconds } from '../format.ts';
-import { adviceText, DSKIT_ERROR } from '../studies/advise/advice-text.ts';
-import { choose, failures, type Limits, recommendedOf } from '../studies/advise/choose.ts';
+import { adviceText, DSKIT_ERROR, type Evidence } from '../studies/advise/advice-text.ts';
+import {
+  choose,
+  failures,
+  type Limits,
+  oldestAllowedMs,
+  recommendedOf,
+} from '../studies/advise/choose.ts';
 import { areDefault, flagsOf, yamlOf } from '../studies/advise/knobs.ts';
 import type { SeriesResult } from '../studies/advise/measure-settings.ts';
 import { modelMeasure } from '../studies/advise/model-settings.ts';
 import { type Plan, planFor } from '../studies/advise/plan.ts';
 import { search } from '../studies/advise/search.ts';
+import { changedFlags, trySingleFlags } from '../studies/advise/single-flag.ts';
 import { type AdviseArguments, adviseArguments, adviseFlags } from './advise-arguments.ts';
 import type { Command } from './command.ts';
 import { Flags } from './flags.ts';
@@ -26,7 +33,8 @@ export const adviseCommand: Command = {
   flags: adviseFlags,
   run: async (argv, context) => {
     const flags = new Flags('advise', argv, adviseFlags);
-    const given = adviseArguments(flags, await knownCluster(flags));
+    const known = await knownCluster(flags);
+    const given = adviseArguments(flags, known);
     const { conditions, current } = given;
     const plan = planFor(conditions, current, given.seeds);
     const revision = commit(context.env);
@@ -36,13 +44,21 @@ export const adviseCommand: Command = {
       heartbeatPeriodMs: conditions.heartbeatPeriodMs,
       current,
     };
-    const result = await search(plan, limits, modelMeasure(conditions, plan, context.signal));
+    const measure = modelMeasure(conditions, plan, context.signal);
+    const found = await search(plan, limits, measure);
+    const advice = choose(found.rows, limits);
+    const single =
+      advice?.type === 'keep' ? undefined : await trySingleFlags(plan, limits, measure);
+    const evidence = { single, measured: known?.measured };
+    const result = {
+      ...found,
+      complete: found.complete && (advice?.type === 'keep' || single !== undefined),
+    };
     if (given.json !== undefined) {
-      writeOutput('json', given.json, jsonText({ given, result, limits, revision }));
+      writeOutput('json', given.json, jsonText({ given, result, limits, revision, ...evidence }));
     }
     if (!result.complete) context.stdout(partialText(result, plan));
-    context.stdout(adviceText(result.rows, limits) + basisText(given, plan, revision));
-    const advice = choose(result.rows, limits);
+    context.stdout(adviceText(result.rows, limits, evidence) + basisText(given, plan, revision));
     return result.complete && advice !== undefined && advice.type !== 'none' ? 0 : 1;
   },
 };
@@ -87,13 +103,19 @@ function partialText({ rows }: SeriesResult, plan: Plan): string {
   return `PARTIAL: interrupted after ${rows.length} of ${plan.settings.length} settings\n`;
 }
 
-function jsonText(found: {
-  readonly given: AdviseArguments;
-  readonly result: SeriesResult;
-  readonly limits: Limits;
-  readonly revision: string;
-}): string {
-  const { given, result, limits, revision } = found;
+function jsonText(
+  found: Evidence & {
+    readonly given: AdviseArguments;
+    readonly result: SeriesResult;
+    readonly limits: Limits;
+    readonly revision: string;
+  },
+): string {
+  const { given, result, limits, revision, single, measured } = found;
+  const rows = new Map(
+    [...result.rows, ...(single?.tried ?? [])].map((row) => [row.settings.join(), row]),
+  );
+  const cheapest = single?.cheapest?.settings;
   const advice = choose(result.rows, limits);
   const recommended = advice === undefined ? undefined : recommendedOf(advice);
   const text = JSON.stringify(
@@ -105,11 +127,16 @@ function jsonText(found: {
       conditions: given.conditions,
       current: given.current,
       budgetBytesS: given.maxBytesPerSecond,
-      rows: result.rows.map((row) => ({
+      measured: measured && {
+        ...measured,
+        meetsCriterion: measured.peakMs < oldestAllowedMs(limits),
+      },
+      rows: [...rows.values()].map((row) => ({
         ...row,
         defaults: areDefault(row.settings),
         fails: failures(row, limits),
       })),
+      singleFlag: cheapest && changedFlags(cheapest, limits.current)[0],
       advice:
         recommended === undefined
           ? undefined

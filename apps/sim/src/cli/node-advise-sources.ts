@@ -2,6 +2,7 @@ import { createReadStream } from 'node:fs';
 import { decodeFile } from '@ml/config';
 import { errorCode, errorMessage } from '@ml/runtime';
 import { SimUsageError } from '../errors.ts';
+import { seconds } from '../format.ts';
 import type { KnownCluster } from '../studies/advise/known-cluster.ts';
 import { observedCluster } from '../studies/advise/observer.ts';
 import { productCluster } from '../studies/advise/product-config.ts';
@@ -36,10 +37,15 @@ async function read(flag: string, place: string): Promise<string> {
       `--${flag} takes no user or password: forward the port, or save the configuration to a file`,
     );
   }
+  // On Node 20, fetch() can miss a close that follows the accept at once. The timer of AbortSignal.timeout() would then not
+  // keep the process alive, and it would end with code 13 and no message.
+  const limit = new AbortController();
+  const late = new RangeError(`no complete answer within ${seconds(ANSWER_LIMIT_MS)}`);
+  const timer = setTimeout(() => limit.abort(late), ANSWER_LIMIT_MS);
   try {
     const chunks: Uint8Array[] = [];
     let size = 0;
-    for await (const chunk of isUrl ? await bodyOf(place) : createReadStream(place)) {
+    for await (const chunk of isUrl ? await bodyOf(place, limit.signal) : createReadStream(place)) {
       size += chunk.length;
       if (size > MAX_BYTES) throw new RangeError('it is larger than 4 MiB');
       chunks.push(chunk);
@@ -47,16 +53,20 @@ async function read(flag: string, place: string): Promise<string> {
     return decodeFile(Buffer.concat(chunks));
   } catch (error) {
     const cause = error instanceof TypeError ? error.cause : error;
-    const reason =
-      error instanceof RangeError
-        ? error.message
-        : (errorCode(cause) ?? errorMessage(cause ?? error).replaceAll(place, 'it'));
+    // A code such as UND_ERR_SOCKET says less than its message, "other side closed".
+    const code = errorCode(cause)?.startsWith('UND_') ? undefined : errorCode(cause);
+    const reason = code ?? errorMessage(cause ?? error).replaceAll(place, 'it');
     throw new SimUsageError(`cannot read the ${isUrl ? 'URL' : 'file'} of --${flag}: ${reason}`);
+  } finally {
+    clearTimeout(timer);
   }
 }
 
-async function bodyOf(url: string): Promise<AsyncIterable<Uint8Array> | readonly Uint8Array[]> {
-  const answer = await fetch(url, { signal: AbortSignal.timeout(ANSWER_LIMIT_MS) });
+async function bodyOf(
+  url: string,
+  signal: AbortSignal,
+): Promise<AsyncIterable<Uint8Array> | readonly Uint8Array[]> {
+  const answer = await fetch(url, { signal });
   if (answer.ok) return answer.body ?? [];
   await answer.body?.cancel();
   throw new RangeError(`status ${answer.status}`);

@@ -55,3 +55,10 @@ describe('docs/reference/scenarios.md', () => {
     expect(new Set(named)).toEqual(new Set(subjects));
   });
 });
+
+test('the tuning guide has the query that CI runs from the guide to memberlist', () => {
+  const [tuning, memberlist] = ['tuning', 'configure-memberlist'].map((name) =>
+    readFileSync(new URL(`../../../../docs/guides/${name}.md`, import.meta.url), 'utf8'),
+  );
+  expect(memberlist).toContain(/`(max\(time.*)`/.exec(tuning)[1]);
+});

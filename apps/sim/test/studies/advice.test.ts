@@ -13,8 +13,10 @@ import {
   yamlOf,
 } from '../../src/studies/advise/knobs.ts';
 import type { Measured } from '../../src/studies/advise/measure.ts';
+import { observedCluster } from '../../src/studies/advise/observer.ts';
 import { planFor } from '../../src/studies/advise/plan.ts';
 import { search } from '../../src/studies/advise/search.ts';
+import { trySingleFlags } from '../../src/studies/advise/single-flag.ts';
 import { simSection } from '../../src/world/servers/config.ts';
 
 const FAST = settingsWith({ gossip_interval: '100ms' });
@@ -89,6 +91,63 @@ describe('the advice', () => {
   test('cannot be given before the current settings were measured', () => {
     expect(adviceText([row(FAST)], LIMITS)).toContain('no recommendation');
   });
+});
+
+describe('the cheapest single flag', () => {
+  const limits = { ...LIMITS, bytesS: undefined };
+  const plan = { settings: [DEFAULT_SETTINGS, FAST], seeds: 1, finalSeeds: 3 };
+  const late = row(DEFAULT_SETTINGS, { oldestMs: 31_000 });
+  /** `good`: the bytes of the settings that meet the criterion, and with how many seeds at most. */
+  const found = (good: Record<string, readonly [bytesS: number, seeds?: number]>) =>
+    trySingleFlags(plan, limits, async ([settings], seeds) => {
+      const [bytesS, most = 3] = good[settings.join(' ')] ?? [8000, 0];
+      return {
+        rows: [row(settings, { seeds, bytesS, oldestMs: seeds <= most ? 16_000 : 31_000 })],
+        complete: true,
+      };
+    });
+
+  test('can lie beyond the plan, and needs more than one lucky seed', async () => {
+    const single = await found({
+      '100ms 3 30s 4': [8100, 1],
+      '200ms 3 5s 4': [12_000],
+      '200ms 3 30s 7': [11_000],
+    });
+    expect(adviceText([late], limits, { single })).toMatch(
+      /cheapest single flag .*: -memberlist.retransmit-factor=7 \(oldest heartbeat 16s, 11.0 kB\/s per node\)\n/,
+    );
+    expect(adviceText([late], LIMITS, { single })).toContain('per node, over the budget)');
+  });
+
+  test('may not exist', async () => {
+    expect(adviceText([late], limits, { single: await found({}) })).toContain(
+      'single flag: none of',
+    );
+  });
+});
+
+test.each([
+  [
+    29_000,
+    /^keep the current settings.*\nmeasured: .* up to 29s in the last 10m, now 9s, which meets/,
+  ],
+  [30_000, /^find the cause first.*\nmeasured: .* up to 30s .* misses .*\n.*ml-server ring show/],
+])('a measured heartbeat age of %d ms decides whether to keep settings', (peakMs, pattern) => {
+  const measured = { peakMs, latestMs: 9000, overMs: 600_000 };
+  expect(adviceText([row(DEFAULT_SETTINGS)], LIMITS, { measured })).toMatch(pattern);
+});
+
+test('an overflow is explained once, and noted in rows only if some have none', () => {
+  const textWith = (overflows: number) =>
+    adviceText(
+      [row(DEFAULT_SETTINGS, { overflows }), row(FAST, { p99Ms: 250, bytesS: 9000, overflows: 9 })],
+      LIMITS,
+    );
+  expect(textWith(9).match(/queues overflow.*?(:|$)/gm)).toEqual(['queues overflow in every row:']);
+  expect(textWith(0).match(/queues overflow.*?(:|$)/gm)).toEqual([
+    'queues overflow',
+    'queues overflow:',
+  ]);
 });
 
 describe('noise', () => {
@@ -190,4 +249,22 @@ test('the cost model is within a fifth of the measured processes', () => {
     expect(Math.abs(modelled / seconds - 1)).toBeLessThan(0.2);
     expect(wireBytesS(rates(packets, bytes))).toBeCloseTo(bytes, 6);
   }
+});
+
+test.each([
+  [[null, 40_000, 6000], { peakMs: 40_000, latestMs: 6000, overMs: 20_000 }],
+  [[null], undefined],
+  [undefined, undefined],
+])("an observer's series %j gives the measured age, or a note", async (ages, measured) => {
+  const answers = {
+    cluster: { ring: { name: 'r', key: 'r', zones: [], heartbeatPeriodMs: 5000 }, rings: [] },
+    members: [{ state: 'alive' }],
+    instances: [{ tokens: 4 }],
+    series: ages && { stepMs: 10_000, oldestHeartbeatMs: ages },
+  };
+  const known = await observedCluster(async (path) =>
+    JSON.stringify(answers[/v1\/(\w+)/.exec(path)[1]]),
+  );
+  expect(known.measured).toEqual(measured);
+  expect(known.notes.some((note) => note.includes('no heartbeat age'))).toBe(!measured);
 });

@@ -1,8 +1,9 @@
 import * as z from 'zod';
+import { most } from '../../checks/ring-figures.ts';
 import { SimUsageError } from '../../errors.ts';
-import { type AskObserver, apiOf } from '../observer-api.ts';
+import { type AskObserver, apiOf, type ObserverApi } from '../observer-api.ts';
 import type { RingLoad } from './conditions.ts';
-import type { KnownCluster } from './known-cluster.ts';
+import type { KnownCluster, MeasuredAge } from './known-cluster.ts';
 
 /** The parts of ml-server's API that advise reads. */
 const clusterSchema = z.object({
@@ -26,6 +27,10 @@ const clusterSchema = z.object({
 });
 const instancesSchema = z.array(z.object({ tokens: z.number() }));
 const membersSchema = z.array(z.object({ state: z.string() }));
+const seriesSchema = z.object({
+  stepMs: z.number(),
+  oldestHeartbeatMs: z.array(z.number().nullable()),
+});
 
 /** Heartbeats have a resolution of one second. */
 const MIN_PERIOD_MS = 1000;
@@ -68,7 +73,9 @@ export async function observedCluster(get: AskObserver): Promise<KnownCluster> {
   const isAssumed = ring.settings.some(
     ({ name, source }) => name === 'heartbeat period' && source === 'assumed',
   );
+  const measured = await measuredAge(ask);
   return {
+    measured,
     conditions: {
       ...main,
       nodes: members.filter(({ state }) => state === 'alive' || state === 'suspect').length,
@@ -79,6 +86,9 @@ export async function observedCluster(get: AskObserver): Promise<KnownCluster> {
     settings: knowsGossip ? { ...gossip, fanout: gossip.nodes } : {},
     notes: [
       `from the observer: ring ${JSON.stringify(ring.name)} with ${main.instances} instances, and ${others.length} other rings`,
+      ...(measured
+        ? []
+        : ['the observer has reported no heartbeat age, so this advice rests on the model alone']),
       ...(knowsGossip
         ? []
         : ["the observer does not know the product's gossip settings: the defaults are assumed"]),
@@ -88,4 +98,13 @@ export async function observedCluster(get: AskObserver): Promise<KnownCluster> {
       ...(ring.product === 'Tempo' ? ['Tempo has no flags for these settings: use the YAML'] : []),
     ],
   };
+}
+
+async function measuredAge(ask: ObserverApi): Promise<MeasuredAge | undefined> {
+  // An observer of an early release has no series.
+  const series = await ask(seriesSchema, 'series').catch(() => undefined);
+  const ages = series?.oldestHeartbeatMs.filter((ms) => ms !== null) ?? [];
+  const latestMs = ages.at(-1);
+  if (series === undefined || latestMs === undefined) return undefined;
+  return { peakMs: most(ages), latestMs, overMs: ages.length * series.stepMs };
 }

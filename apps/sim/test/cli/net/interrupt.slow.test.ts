@@ -1,14 +1,9 @@
-import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
-import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { fileURLToPath, pathToFileURL } from 'node:url';
 import { expect, test } from 'vitest';
-
-const MAIN = fileURLToPath(new URL('../../../src/main.ts', import.meta.url));
-const ROOT = fileURLToPath(new URL('../../../../../package.json', import.meta.url));
+import { start } from './ml-sim-process.ts';
 
 /** Longer than anybody waits. */
 const SCENARIO = `description: A run without end.
@@ -20,12 +15,6 @@ sample: 1s
 assert:
   - deaths == 0
 `;
-
-/** The program as a process of its own, from its sources. */
-function start(argv: readonly string[]): ChildProcessWithoutNullStreams {
-  const loader = pathToFileURL(createRequire(ROOT).resolve('tsx')).href;
-  return spawn(process.execPath, ['--conditions=@ml/source', '--import', loader, MAIN, ...argv]);
-}
 
 test('Ctrl-C ends a run with code 130, and the reports cover the time until then', async () => {
   const folder = await mkdtemp(join(tmpdir(), 'ml-sim-'));
