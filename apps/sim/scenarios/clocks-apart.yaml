@@ -15,6 +15,7 @@ workload:
 timeline:
   - at: 0s
     clock_skew: { nodes: node-1, by: 20s }
+    for: 2m
   - at: 0s
     clock_skew: { nodes: node-2, by: -20s }
   - at: 2m

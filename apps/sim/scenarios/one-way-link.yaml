@@ -1,10 +1,12 @@
 # yaml-language-server: $schema=../scenario.schema.json
 description: >-
-  No packet of one server reaches another one any more, while all other links work. Other members probe for the two,
-  so that no member is declared dead, and writes still arrive everywhere.
+  No datagram of one server reaches another one any more, while the reverse direction and all other links work. Other
+  members probe for the two, so that no member is declared dead, and writes still arrive everywhere.
 pain: A firewall rule blocks one direction between two nodes, and they declare each other dead.
 nodes: 6
 duration: 4m
+network:
+  mode: datagram # TCP needs both directions
 config:
   ring:
     num_tokens: 64

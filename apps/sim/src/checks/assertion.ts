@@ -69,13 +69,14 @@ export function parseAssertion(text: string): Assertion {
 export function compileAssertion(text: string): CompiledAssertion {
   if (/^\s*log\s/.test(text)) return logAssertion(text);
   const words = text.trim().split(/\s+/).join(' ');
-  for (const [name, { source, holds, whyNot, share }] of CONDITIONS) {
+  for (const [name, { source, holds, lack, whyNot, share }] of CONDITIONS) {
     if (words !== name && !words.startsWith(`${name} `)) continue;
     const timing = timingOf(text, words.slice(name.length).trim(), END);
     return ruleAssertion({
       text,
       timing,
       source,
+      lack,
       read: (sample) => ({
         good: holds(sample),
         shown: undefined,
@@ -184,12 +185,13 @@ function sampledAssertion(
   rest: string,
 ): CompiledAssertion {
   const { text, operator } = compare;
-  const { source, unit, closeUp } = quantity;
+  const { source, unit, closeUp, lack } = quantity;
   const wanted = wantedValue(compare, unit);
   const sign = operator === '>' || operator === '>=' ? -1 : 1;
   const assertion = ruleAssertion({
     text,
     source,
+    lack,
     timing: timingOf(text, rest.replace(/^on all nodes\s*/, ''), quantity.timing),
     read: (sample) => {
       const values = quantity.values(sample);

@@ -1,4 +1,5 @@
 // The figures that assertions, sweeps and reports have in common.
+import { seconds } from '../format.ts';
 import type { Distribution, Findings } from './findings.ts';
 import type { HistogramSummary } from './histogram.ts';
 
@@ -21,6 +22,12 @@ export function durationsOf(findings: Omit<Findings, 'samples'>, key: Distributi
     p99: larger('p99'),
     max: larger('max'),
   };
+}
+
+/** For durations of which none ended. A node that restarts at once leaves no time to detect its crash, so `longestMs` can be 0. */
+export function noneFinished(count: number, longestMs: number): string {
+  const longest = longestMs < 1 ? '' : `, after up to ${seconds(longestMs)}`;
+  return `${count} of ${count} never finished${longest}`;
 }
 
 /** What a live node sent per second, on average over the run. */

@@ -24,6 +24,8 @@ export interface Sample {
   readonly rings?: number;
   /** The age of the oldest heartbeat that a live node has in the ring of another; 0 without rings. */
   readonly oldestHeartbeatMs: number;
+  /** Whether any such heartbeat exists. */
+  readonly hasHeartbeat?: boolean;
   /** The smallest and the largest number of instances in the ring of a live node; 0 without rings. */
   readonly instancesMin: number;
   readonly instancesMax: number;

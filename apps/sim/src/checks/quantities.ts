@@ -1,5 +1,4 @@
-import { seconds } from '../format.ts';
-import { bytesPerNodeS, durationsOf } from './figures.ts';
+import { bytesPerNodeS, durationsOf, noneFinished } from './figures.ts';
 import type { Distribution, Findings, Sample } from './findings.ts';
 
 /** The unit of a quantity. */
@@ -15,6 +14,9 @@ export type Timing =
   | { readonly type: 'at'; readonly atMs: number }
   | { readonly type: 'within'; readonly forMs: number; readonly afterMs: number | 'heal' };
 
+/** Why a sample has nothing to measure although nodes run, as when a ring is empty. */
+export type Lack = (sample: Sample) => string | undefined;
+
 /** A quantity of samples. All of its values must pass the comparison. */
 export interface SampledQuantity {
   readonly unit: Unit;
@@ -24,6 +26,7 @@ export interface SampledQuantity {
   readonly timing: Timing;
   /** Whether it needs {@link Sample.closeUp}. */
   readonly closeUp: boolean;
+  readonly lack?: Lack | undefined;
 }
 
 /** A quantity of the whole run. */
@@ -42,6 +45,7 @@ export interface TotalQuantity {
 export interface Condition {
   readonly source: Source;
   readonly holds: (sample: Sample) => boolean;
+  readonly lack?: Lack;
   /** Why it does not hold, if the sample says. */
   readonly whyNot?: (sample: Sample) => string | undefined;
   /** The share of the requests that fail. */
@@ -58,10 +62,15 @@ export const THROUGHOUT: Extract<Timing, { type: 'throughout' }> = {
   untilMs: Number.POSITIVE_INFINITY,
 };
 
+const EMPTY_RING = 'the ring had no instance';
+const noInstance: Lack = ({ instancesMax }) => (instancesMax === 0 ? EMPTY_RING : undefined);
+const noHeartbeat: Lack = ({ hasHeartbeat }) =>
+  hasHeartbeat === false ? 'no live node had a heartbeat in a ring' : undefined;
+
 /** Conditions, by the words that assertions use. */
 export const CONDITIONS: ReadonlyMap<string, Condition> = new Map<string, Condition>([
   ['all views equal', { source: 'nodes', holds: (sample) => sample.viewsEqual }],
-  ['lookups agree', { source: 'rings', holds: (sample) => sample.lookupsAgree }],
+  ['lookups agree', { source: 'rings', holds: (sample) => sample.lookupsAgree, lack: noInstance }],
   ['lookups succeed', { source: 'rings', holds: (sample) => sample.lookupsSucceed }],
   ['writes succeed', succeeding('writesFail')],
   ['queries succeed', succeeding('queriesFail')],
@@ -79,8 +88,11 @@ export const SAMPLED: ReadonlyMap<string, SampledQuantity> = new Map(
     'isolated nodes': sampled('nodes', (s) => [s.isolated], END),
     'open suspicions': sampled('nodes', (s) => [s.suspicions], END),
     'queued messages': sampled('nodes', (s) => [s.queued], THROUGHOUT),
-    'oldest heartbeat age': sampled('rings', (s) => [s.oldestHeartbeatMs], THROUGHOUT, 'duration'),
-    'unhealthy instances': closeUp('rings', (s) => s.unhealthy, END),
+    'oldest heartbeat age': {
+      ...sampled('rings', (s) => [s.oldestHeartbeatMs], THROUGHOUT, 'duration'),
+      lack: noHeartbeat,
+    },
+    'unhealthy instances': { ...closeUp('rings', (s) => s.unhealthy, END), lack: noInstance },
     strangers: closeUp('nodes', (s) => s.strangers, THROUGHOUT),
     'remembered members': closeUp('nodes', (s) => s.remembered, THROUGHOUT),
     'queued changes': closeUp('rings', (s) => s.queuedChanges, THROUGHOUT),
@@ -153,7 +165,9 @@ export function ringQuantity(subject: string): SampledQuantity | undefined {
     if (size === undefined) return [Number.NaN];
     return isUnhealthy ? [size.unhealthy] : [size.min, size.max];
   };
-  return sampled('rings', values, END);
+  const lack: Lack = ({ views }) =>
+    isUnhealthy && views?.sizes[ring]?.max === 0 ? EMPTY_RING : undefined;
+  return { ...sampled('rings', values, END), lack };
 }
 
 /** The quantity that a string such as `propagation p99` names; undefined when it names none. */
@@ -177,9 +191,9 @@ function statisticOf(
     isLowerBound: (findings) => durationsOf(findings, key)[statistic] > findings[key].max,
     remark: (findings) => {
       const { count, max, [statistic]: value } = durationsOf(findings, key);
+      if (findings[key].count === 0) return count === 0 ? undefined : noneFinished(count, max);
       if (value <= findings[key][statistic]) return undefined;
-      const longest = findings[key].count === 0 ? `, after up to ${seconds(max)}` : '';
-      return `${count - findings[key].count} of ${count} never finished${longest}`;
+      return `${count - findings[key].count} of ${count} never finished`;
     },
   };
 }

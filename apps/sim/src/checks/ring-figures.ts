@@ -7,7 +7,7 @@ import type { Sample } from './findings.ts';
 export function ringFigures(
   live: readonly SimNode[],
   nowUnixMs: number,
-): Pick<Sample, 'rings' | 'oldestHeartbeatMs' | 'instancesMin' | 'instancesMax'> {
+): Pick<Sample, 'rings' | 'oldestHeartbeatMs' | 'hasHeartbeat' | 'instancesMin' | 'instancesMax'> {
   const running = new Map(live.map((node) => [`${node.spec.cluster} ${node.name}`, node]));
   const sizes: number[] = [];
   let oldestUnixS = Number.POSITIVE_INFINITY;
@@ -23,10 +23,10 @@ export function ringFigures(
     }
     sizes.push(size);
   }
-  const age = oldestUnixS === Number.POSITIVE_INFINITY ? 0 : nowUnixMs - oldestUnixS * 1000;
   return {
     rings: sizes.length,
-    oldestHeartbeatMs: Math.max(0, age),
+    oldestHeartbeatMs: Math.max(0, nowUnixMs - oldestUnixS * 1000),
+    hasHeartbeat: Number.isFinite(oldestUnixS),
     instancesMin: least(sizes),
     instancesMax: most(sizes),
   };

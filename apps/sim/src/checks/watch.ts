@@ -3,7 +3,7 @@ import { roundToTick } from '../virtual-time.ts';
 import type { Findings, Sample } from './findings.ts';
 import type { OutputLine } from './log-assertion.ts';
 import { type Failure, type Period, PeriodLog } from './periods.ts';
-import { type Source, THROUGHOUT, type Timing } from './quantities.ts';
+import { type Lack, type Source, THROUGHOUT, type Timing } from './quantities.ts';
 
 /** Whether an assertion held, and what was found. */
 export interface Verdict {
@@ -50,6 +50,7 @@ export interface SampleRule {
   readonly text: string;
   readonly timing: Timing;
   readonly source: Source;
+  readonly lack?: Lack | undefined;
   readonly read: (sample: Sample) => Reading;
 }
 
@@ -57,6 +58,8 @@ interface Seen extends Reading {
   readonly atMs: number;
   /** Why the sample says nothing about the assertion; undefined if it does. */
   readonly blind: string | undefined;
+  /** Whether it is blind because no node was there to ask. A ring that is still empty is no such case. */
+  readonly isDown: boolean;
 }
 
 type Outcome = Omit<Verdict, 'text'>;
@@ -93,8 +96,8 @@ export function watchSamples(rule: SampleRule): Watch {
 
 /** A condition describes a working cluster, so a cluster that has run and is down violates it. */
 function failureOf(now: Seen, hasRun: boolean): Failure | undefined {
-  const { good, blind, shown, why, share, rank } = now;
-  if (good && (blind === undefined || shown !== undefined || !hasRun)) return undefined;
+  const { good, blind, isDown, shown, why, share, rank } = now;
+  if (good && (!isDown || shown !== undefined || !hasRun)) return undefined;
   return { rank: share ?? rank, share, text: blind ?? shown ?? why };
 }
 
@@ -113,8 +116,9 @@ function watchTiming(rule: SampleRule): Watch {
 }
 
 /** Whether a sample satisfies a rule, whatever its time. */
-function holdsIn({ read, source }: SampleRule, sample: Sample): boolean {
-  return read(sample).good && blindness(source, sample) === undefined;
+function holdsIn(rule: SampleRule, sample: Sample): boolean {
+  const { good, blind } = seen(rule, sample);
+  return good && blind === undefined;
 }
 
 /** The last sample that `takes` accepts decides. */
@@ -245,8 +249,14 @@ function windowOutcome(window: Window, isCutShort: boolean): Outcome {
   return isCutShort ? { ...held, doubt } : held;
 }
 
-function seen({ read, source }: SampleRule, sample: Sample): Seen {
-  return { ...read(sample), atMs: sample.atMs, blind: blindness(source, sample) };
+function seen({ read, source, lack }: SampleRule, sample: Sample): Seen {
+  const down = blindness(source, sample);
+  return {
+    ...read(sample),
+    atMs: sample.atMs,
+    blind: down ?? lack?.(sample),
+    isDown: down !== undefined,
+  };
 }
 
 function blindness(source: Source, { live, joined, rings }: Sample): string | undefined {

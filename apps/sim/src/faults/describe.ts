@@ -1,6 +1,7 @@
 import { isRecord } from '@ml/runtime';
 import { seconds } from '../format.ts';
 import type { Latency } from './link-text.ts';
+import type { TimelineEntry } from './timeline.ts';
 
 const TIMING_KEYS: readonly string[] = ['at', 'for', 'every', 'times', 'mode'];
 const SHARE_KEYS: readonly string[] = ['loss', 'duplicate', 'reorder', 'corrupt'];
@@ -13,18 +14,23 @@ const USUAL: Readonly<Record<string, unknown>> = {
   graceful: true,
 };
 
-/** What an entry of a timeline does, in one line: `kill node-3`, `partition zone a | rest`, `link loss 1%`. */
-export function described(entry: object): string {
+/**
+ * What an entry of a timeline does, in one line: `kill node-3`, `partition zone a | rest`, `link loss 1%`. It leaves out
+ * the `skipped` selectors.
+ */
+export function described(entry: TimelineEntry, skipped?: ReadonlySet<unknown>): string {
   const [verb, details] = verbOf(entry);
+  const mode = entry.mode === undefined ? '' : ` (${entry.mode})`;
   if (typeof details === 'string')
     return verb === 'note' ? `note: ${details}` : `${verb} ${details}`;
-  if (!isRecord(details) || Array.isArray(details)) return `${verb} ${valueText('to', details)}`;
+  if (!isRecord(details) || Array.isArray(details))
+    return `${verb} ${valueText('to', details, skipped)}${mode}`;
   const parts = Object.entries(details)
     .filter(([key, value]) => value !== undefined && value !== USUAL[key])
     .map(([key, value]) =>
-      `${key === 'nodes' || key === 'fault' ? '' : key} ${valueText(key, value)}`.trim(),
+      `${key === 'nodes' || key === 'fault' ? '' : key} ${valueText(key, value, skipped)}`.trim(),
     );
-  return `${verb} ${parts.join(', ')}`.trim();
+  return `${verb} ${parts.join(', ')}${mode}`.trim();
 }
 
 /** The key of an entry that says what happens, and its value. */
@@ -35,9 +41,12 @@ export function verbOf(entry: object): readonly [verb: string, details: unknown]
   return found ?? ['nothing', ''];
 }
 
-function valueText(key: string, value: unknown): string {
+function valueText(key: string, value: unknown, skipped?: ReadonlySet<unknown>): string {
   if (Array.isArray(value)) {
-    return value.map((item) => valueText(key, item)).join(value.some(Array.isArray) ? ' | ' : ', ');
+    const items = value.filter((item) => !skipped?.has(item));
+    return items
+      .map((item) => valueText(key, item, skipped))
+      .join(value.some(Array.isArray) ? ' | ' : ', ');
   }
   // The schema gives this key no other type.
   if (key === 'latency') return latencyText(value as Latency);

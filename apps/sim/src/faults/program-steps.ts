@@ -2,7 +2,7 @@ import * as z from 'zod';
 import { duration } from '../values.ts';
 import { FAKE_FAULTS, type FakeFault } from '../world/program/fakes.ts';
 import { DNS_FAULTS, type DnsFault } from '../world/servers/dns.ts';
-import { type Selector, selector } from './selector-text.ts';
+import { orSelector, type Selector, selector } from './selector-text.ts';
 
 /** Environment variables as a scenario writes them. */
 export type EnvText = Readonly<Record<string, string>>;
@@ -109,27 +109,30 @@ export const programActionKeys: {
     .strictObject({ ...release, overlap: duration.optional() })
     .optional()
     .meta({ description: 'Start a second set of replicas, then stop the first.' }),
-  replace_machine: z
-    .strictObject({ nodes: selector, after: duration.optional() })
+  replace_machine: orSelector(z.strictObject({ nodes: selector, after: duration.optional() }))
     .optional()
     .meta({ description: 'Lose machines, and start others with new names and addresses.' }),
-  crash_loop: z
-    .strictObject({
+  crash_loop: orSelector(
+    z.strictObject({
       nodes: selector,
       crashes: z.int().min(1).max(1000).optional(),
       up_for: duration.optional(),
-    })
+    }),
+  )
     .optional()
     .meta({ description: 'Kill replicas repeatedly, with a growing backoff.' }),
-  overload: z.strictObject({ nodes: selector, turn: duration.optional() }).optional().meta({
-    description:
-      'Make each turn of the event loop of a program take long, as in a traffic spike. Default 1s.',
-  }),
+  overload: orSelector(z.strictObject({ nodes: selector, turn: duration.optional() }))
+    .optional()
+    .meta({
+      description:
+        'Make each turn of the event loop of a program take long, as in a traffic spike. Default 1s.',
+    }),
   block_inbound: selector
     .optional()
     .meta({ description: 'Let no other replica of a program connect to these.' }),
-  silence_connections: z
-    .strictObject({ nodes: selector, direction: z.enum(['send', 'receive', 'both']).optional() })
+  silence_connections: orSelector(
+    z.strictObject({ nodes: selector, direction: z.enum(['send', 'receive', 'both']).optional() }),
+  )
     .optional()
     .meta({
       description:

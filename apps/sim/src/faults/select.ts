@@ -41,13 +41,14 @@ export function parseSelector(given: string): Selector {
   return { type: 'name', name: text };
 }
 
-/**
- * The nodes that selectors stand for, each once, in the order of their numbers. Names and patterns find every node, the
- * other forms only eligible ones. @throws {SimUsageError} when a name or pattern finds nothing
- */
-export function selectNodes(texts: readonly string[], selection: Selection): readonly SimNode[] {
-  const found = new Set(texts.flatMap((text) => selectOne(text, selection)));
-  return selection.cluster.nodes.filter((node) => found.has(node));
+/** Whether a selector draws its nodes at random. */
+export function isDraw(text: string): boolean {
+  return drawCount(parseSelector(text), 0) !== undefined;
+}
+
+/** Whether a selector is the name of one node. */
+export function isName(text: string): boolean {
+  return parseSelector(text).type === 'name' && !text.includes('*');
 }
 
 /** Whether a selector stands for a node. Random selectors stand for none. */
@@ -108,7 +109,11 @@ export function noSuchNode(name: string, names: readonly string[]): string {
 
 const MAX_LISTED = 5;
 
-function selectOne(text: string, selection: Selection): readonly SimNode[] {
+/**
+ * The nodes that a selector stands for. Names and patterns find every node, the other forms only eligible ones.
+ * @throws {SimUsageError} when a name or pattern finds nothing
+ */
+export function selectNodes(text: string, selection: Selection): readonly SimNode[] {
   const drawn = drawNodes(text, selection);
   if (drawn !== undefined) return drawn;
   const { nodes } = selection.cluster;

@@ -19,3 +19,9 @@ export const selector: z.ZodType<Selector, string | readonly string[]> = z
     },
   )
   .meta({ description: `Which nodes: ${SELECTOR_FORMS}, or a list of these.` });
+
+/** Reads a block of options, or a selector alone, which stands for a block with only that `key`. */
+export function orSelector<T>(block: z.ZodType<T>, key = 'nodes'): z.ZodType<T, unknown> {
+  const error = `write ${SELECTOR_FORMS}, a list of these, or a block with "${key}"`;
+  return z.union([block, selector.transform((texts) => block.parse({ [key]: texts }))], { error });
+}

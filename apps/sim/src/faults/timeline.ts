@@ -3,7 +3,7 @@ import { duration, signedDuration } from '../values.ts';
 import { DNS_FAULTS, type DnsFault } from '../world/servers/dns.ts';
 import { type LinkText, linkKeys } from './link-text.ts';
 import { type ProgramAction, programActionKeys, rolloutKeys } from './program-steps.ts';
-import { type Selector, selector } from './selector-text.ts';
+import { orSelector, type Selector, selector } from './selector-text.ts';
 
 type Block = Readonly<Record<string, unknown>>;
 
@@ -79,6 +79,11 @@ export interface TimelineEntry extends Action {
   readonly mode?: 'drop' | 'reject' | 'one-way' | undefined;
 }
 
+/** When the last repetition of an entry begins. */
+export function lastMs({ at, every = 0, times = 1 }: TimelineEntry): number {
+  return at + (times - 1) * every;
+}
+
 /** A block of a configuration. It is checked later, with everything that it is laid over. */
 export const configBlock: z.ZodType<Block> = z
   .record(z.string(), z.unknown(), 'write a block of settings; config_file names a file')
@@ -95,12 +100,13 @@ const actionKeys = {
     .optional()
     .meta({ description: 'Shut nodes down gracefully. With "for" they restart.' }),
   start: selector.optional().meta({ description: 'Start nodes that are down.' }),
-  restart: z
-    .strictObject({
+  restart: orSelector(
+    z.strictObject({
       nodes: selector,
       address: address.default('same'),
       disk: z.enum(['kept', 'lost']).default('kept'),
-    })
+    }),
+  )
     .optional()
     .meta({
       description:
@@ -185,10 +191,15 @@ const actionKeys = {
     .strictObject({ nodes: selector, set: configBlock })
     .optional()
     .meta({ description: 'Restart nodes with another configuration than the rest.' }),
-  forget: z.strictObject({ instances: selector, by: z.string().optional() }).optional().meta({
-    description:
-      'Remove instances from the ring, as an operator does on the page of the node "by". Default: the first other node.',
-  }),
+  forget: orSelector(
+    z.strictObject({ instances: selector, by: z.string().optional() }),
+    'instances',
+  )
+    .optional()
+    .meta({
+      description:
+        'Remove instances from the ring, as an operator does on the page of the node "by". Default: the first other node.',
+    }),
   note: z.string().optional().meta({ description: 'Add a note to the report.' }),
 } as const;
 

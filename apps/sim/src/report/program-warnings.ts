@@ -9,13 +9,16 @@ const FAILED_EXIT = /^(exit (?!0$|143$)|uncaught)/;
 export function runWarnings({
   program,
   undecided = [],
+  warnings = [],
 }: {
   readonly program?: ProgramRecord;
   readonly undecided?: readonly string[];
+  readonly warnings?: readonly string[];
 }): readonly string[] {
-  if (program === undefined) return undecided;
+  const own = [...warnings, ...undecided];
+  if (program === undefined) return own;
   const refused = program.refusals?.filter((each) => !each.undecided) ?? [];
-  return [...undecided, ...refused.map(refusalText), shutdownErrors(program) ?? []].flat();
+  return [...own, ...refused.map(refusalText), shutdownErrors(program) ?? []].flat();
 }
 
 /** Describes the shutdowns that ended with an error; undefined if none did. */

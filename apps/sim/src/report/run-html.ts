@@ -244,7 +244,7 @@ function durationsTable({ findings }: RunResult): Table {
   ] as const;
   const rows = names.flatMap(([key, name]) => {
     const { count, unfinished, p50, p90, p99, max } = durationsOf(findings, key);
-    const times = [p50, p90, p99, max].map(seconds);
+    const times = [p50, p90, p99, max].map((ms) => (unfinished === count ? '–' : seconds(ms)));
     return count === 0 ? [] : [[name, ...times, String(count - unfinished), String(unfinished)]];
   });
   return {

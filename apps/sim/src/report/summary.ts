@@ -1,4 +1,4 @@
-import { type Durations, durationsOf } from '../checks/figures.ts';
+import { type Durations, durationsOf, noneFinished } from '../checks/figures.ts';
 import { type Periods, periodLines } from '../checks/periods.ts';
 import { seconds } from '../format.ts';
 import { retryLine } from '../scenario/remedies.ts';
@@ -60,7 +60,7 @@ function answerLines(result: RunResult, command: string | undefined): readonly s
       : []),
     verdicts.length === 0
       ? 'nothing was checked: the scenario has no assertions'
-      : `${conclusion(result)}: ${verdicts.filter(({ held }) => held).length} of ${verdicts.length} assertions held${result.undecided?.length ? ', but see what the run cannot tell' : ''}`,
+      : `${conclusion(result)}: ${verdicts.filter(({ held }) => held).length} of ${verdicts.length} assertions held${result.undecided?.length ? ', but see what the run cannot tell' : ''}${result.warnings?.length ? '; not every fault was injected as written' : ''}`,
     ...remedies.flatMap(({ cause, fix }) => [`cause  ${cause}`, `remedy ${fix}`]),
     ...(command && remedies.length > 0 ? [`try    ${retryLine(remedies, command)}`] : []),
     ...verdicts.flatMap((verdict) => [
@@ -89,6 +89,7 @@ function totalsLine(totals: RunResult['findings']['totals']): string {
 function distributionLine(name: string, summary: Durations): readonly string[] {
   if (summary.count === 0) return [];
   const { p50, p90, p99, max, count, unfinished } = summary;
+  if (unfinished === count) return [`${name}: ${noneFinished(count, max)}`];
   return [
     `${name}: p50 ${seconds(p50)}, p90 ${seconds(p90)}, p99 ${seconds(p99)}, max ${seconds(max)} (${count}${unfinished > 0 ? `, ${unfinished} unfinished` : ''})`,
   ];

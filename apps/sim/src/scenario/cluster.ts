@@ -52,6 +52,7 @@ export class ScenarioCluster implements AsyncDisposable {
       cluster: this.cluster,
       configure: (node, change) => this.#configure(node, change),
       add: (node) => this.#add(node, this.#changed(this.#templateFor(node), node.config)),
+      isAboutToStart: (node) => node.state === 'new' && !this.#waiting.has(node),
     });
     const { text } = scenario;
     this.#groups = new Map(text.nodes.map((group) => [group, this.#newTemplate(group)]));
@@ -62,9 +63,9 @@ export class ScenarioCluster implements AsyncDisposable {
   }
 
   /** Starts the timeline and the nodes. What happens at 0 has happened when the first node starts. */
-  start(): void {
+  start(asInjected?: Parameters<Faults['schedule']>[1]): void {
     const { timeline, start } = this.#scenario.text;
-    this.faults.schedule(timeline);
+    this.faults.schedule(timeline, asInjected);
     this.cluster.start({ spreadMs: start.spread, except: this.#waiting });
   }
 
@@ -89,11 +90,12 @@ export class ScenarioCluster implements AsyncDisposable {
     return { ...template, blueprint, ...resolved(blueprint, this.#scenario.text.nodes) };
   }
 
-  /** A new node of a product is like the one that it replaces, or like its component's group. An ml-server has no group's settings. */
-  #templateFor({ replaces, component, zone }: AddedNode): Template {
+  /** A new node is like the one that it replaces, or like its component's group. Any other ml-server has no group's settings. */
+  #templateFor({ replaces, component, zone, ip }: AddedNode): Template {
     const { text } = this.#scenario;
     const old = replaces && this.#templates.get(replaces);
-    if (old !== undefined && namesProduct(text)) return old;
+    // An ml-server that reuses an address is a stranger to the node that had it.
+    if (old !== undefined && (namesProduct(text) || ip === undefined)) return old;
     const groups = text.nodes.filter((group) => {
       const own = this.#templateOf(group).blueprint;
       return (
@@ -103,10 +105,7 @@ export class ScenarioCluster implements AsyncDisposable {
     return this.#templateOf(groups.find((group) => group.zone === zone) ?? groups[0]);
   }
 
-  #add(
-    { name, ip, zone, cluster, listed, replaces }: AddedNode & Pick<NodeGroup, 'listed'>,
-    template: Template,
-  ): SimNode {
+  #add({ name, ip, zone, cluster, listed, replaces }: AddedNode, template: Template): SimNode {
     const { component, tree } = template.blueprint;
     const isUsual = tree === this.#scenario.text.config && !namesProduct(this.#scenario.text);
     const node = this.cluster.add({

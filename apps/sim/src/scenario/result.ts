@@ -73,6 +73,8 @@ export interface RunResult {
   readonly remedies?: readonly Remedy[];
   /** What the run cannot tell, such as the outcome of a deploy that did not finish. It does not change {@link passed}. */
   readonly undecided?: readonly string[];
+  /** What was not injected as written, and what to write instead. It does not change {@link passed}. */
+  readonly warnings?: readonly string[];
   /** When writes and queries failed, whatever the scenario asserts. Absent if the nodes have no rings. */
   readonly outages?: Outages;
   readonly findings: Omit<Findings, 'samples'>;

@@ -13,6 +13,7 @@ import type { SimEvent } from '../world/servers/events.ts';
 import type { SimNode } from '../world/servers/member.ts';
 import { Checker } from './checker.ts';
 import { ScenarioCluster } from './cluster.ts';
+import { asInjected, reportWarnings } from './injection.ts';
 import { canOmitTokens } from './product/spare-tokens.ts';
 import { runProgramScenario } from './program/run.ts';
 import { Remedies } from './remedies.ts';
@@ -92,7 +93,7 @@ class ScenarioRun implements AsyncDisposable {
   async toEnd(): Promise<RunResult> {
     const { text } = this.#scenario;
     const cluster = this.#cluster;
-    this.#prepared.start();
+    this.#prepared.start((entry) => asInjected(entry, text));
     const { signal } = this.#options;
     let interrupted = false;
     while (cluster.now < text.duration && !interrupted) {
@@ -197,6 +198,7 @@ class ScenarioRun implements AsyncDisposable {
       interrupted,
       verdicts,
       undecided: interrupted ? [] : undecidedOf(verdicts, this.#faults.unfinished),
+      warnings: reportWarnings(text, this.#faults.warnings),
       ...(this.#requests && { outages: this.#outages.result() }),
       findings: rest,
       samples: this.#checker.withViolations(samples),
@@ -264,10 +266,13 @@ function nodeResult({ name, state, spec, lives, memberlist, traffic }: SimNode):
   };
 }
 
-/** The timeline of a scenario, one line for each entry. */
+/** The timeline of a scenario, one line for each entry that can be injected. */
 export function timelineLines({ text }: Scenario): readonly string[] {
-  return text.timeline.map((entry) => {
+  const entries = text.timeline.flatMap((entry) => asInjected(entry, text) ?? []);
+  return entries.map((entry) => {
+    const { at, every = 0, times = 1 } = entry;
     const lasting = entry.for === undefined ? '' : ` for ${seconds(entry.for)}`;
-    return `${seconds(entry.at)} ${described(entry)}${lasting}`;
+    const repeats = times === 1 ? '' : `, ${times} times, every ${seconds(every)}`;
+    return `${seconds(at)} ${described(entry)}${lasting}${repeats}`;
   });
 }

@@ -229,11 +229,13 @@ function keyIn(node: Node, key: string): Node | undefined {
   return isNode(found) ? found : undefined;
 }
 
-/** What is wrong with the entries of a list that could also be a single value, as `nodes` can; else the issue itself. */
+/** What is wrong inside a list or block that could also be a single value, as `nodes` can; else the issue itself. */
 function inEntries(issue: z.core.$ZodIssue): readonly z.core.$ZodIssue[] {
   if (issue.code !== 'invalid_union') return [issue];
-  const inside = issue.errors.flat().filter(({ path: [first] }) => typeof first === 'number');
-  return inside.length === 0
+  const [inside, another] = issue.errors.filter((issues) =>
+    issues.some(({ path, code }) => path.length > 0 || code === 'unrecognized_keys'),
+  );
+  return inside === undefined || another !== undefined
     ? [issue]
     : inside.map((one) => ({ ...one, path: [...issue.path, ...one.path] }));
 }

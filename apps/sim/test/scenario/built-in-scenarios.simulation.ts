@@ -15,5 +15,6 @@ const large = builtInNames()
 test.each(large)('the built-in scenario $name holds', async (scenario) => {
   const result = await runScenario(scenario);
   expect(result.verdicts.filter(({ held }) => !held)).toEqual([]);
+  expect(result.warnings).toEqual([]);
   expect(result.passed).toBe(true);
 });

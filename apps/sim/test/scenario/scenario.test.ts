@@ -49,8 +49,8 @@ describe('a scenario file', () => {
   test.each([
     ['assert: members == 3', 'assert: write a list'],
     [
-      'timeline: [{at: 1s, restart: node-2}]',
-      'restart: write a block with some of these keys: nodes',
+      'timeline: [{at: 1s, slow_cpu: node-2}]',
+      'slow_cpu: write a block with some of these keys: nodes',
     ],
     ['description: 5', 'description: write a string'],
     ['seed: 1.5', 'seed: write an integer'],

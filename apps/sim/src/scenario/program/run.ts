@@ -2,7 +2,6 @@ import { MlError, seededRandom } from '@ml/runtime';
 import type { Findings, Sample } from '../../checks/findings.ts';
 import { Histogram } from '../../checks/histogram.ts';
 import { noTotals } from '../../checks/observer.ts';
-import { least, most } from '../../checks/ring-figures.ts';
 import { SampleLog } from '../../checks/sample-log.ts';
 import type { Verdict } from '../../checks/watch.ts';
 import { seconds } from '../../format.ts';
@@ -11,11 +10,13 @@ import { prepareSimulation } from '../../world/program/simulate.ts';
 import type { Simulation } from '../../world/program/simulation.ts';
 import { noTraffic } from '../../world/servers/traced-transport.ts';
 import { Checker } from '../checker.ts';
+import { asInjected, reportWarnings } from '../injection.ts';
 import { pathFrom } from '../node-files.ts';
 import type { NodeResult, RunResult, RunScenarioOptions } from '../result.ts';
 import type { Scenario } from '../scenario.ts';
 import { softwareOf } from '../software.ts';
 import { undecidedOf } from '../undecided.ts';
+import { ProgramSampler } from './sampler.ts';
 import { given, Steps } from './steps.ts';
 import { ProgramTimeline } from './timeline.ts';
 
@@ -31,12 +32,14 @@ export async function runProgramScenario(
   const pathOf = (file: string): string => pathFrom(scenario.source ?? scenario.name, file);
   const { sim, started } = await prepareSimulation(optionsOf(scenario, pathOf));
   const timeline = new ProgramTimeline(
-    text.timeline,
+    text.timeline.map((entry) => asInjected(entry, text) ?? entry),
     new Steps(sim, seededRandom(text.seed).fork('faults'), pathOf),
     () => sim.now,
   );
+  timeline.runLeading();
   const checker = new Checker(assertions, text);
   const log = new SampleLog(text.sample);
+  const sampler = new ProgramSampler(sim);
   sim.onLog((line) => checker.read(line));
   const sampleToEnd = async (): Promise<void> => {
     for (let nowMs = 0; nowMs < text.duration && signal?.aborted !== true; ) {
@@ -45,7 +48,7 @@ export async function runProgramScenario(
       await sim.advance(Math.max(0, nowMs - sim.now));
       timeline.runDue(nowMs);
       if (nowMs === sampleMs) {
-        const sample = sampleOf(sim, nowMs);
+        const sample = sampler.take(nowMs);
         log.add(sample);
         checker.see(sample, timeline.lastChangeMs);
       }
@@ -90,6 +93,7 @@ export async function runProgramScenario(
       crash !== undefined || interrupted
         ? undecidedOf([], [], record)
         : undecidedOf(verdicts, timeline.unfinished, record),
+    warnings: reportWarnings(text, timeline.finish()),
     findings,
     samples: checker.withViolations(samples),
     faults: timeline.notes,
@@ -139,25 +143,6 @@ function optionsOf(
       timeZone: text.time_zone,
       allowCrashes: text.allow_crashes,
     }),
-  };
-}
-
-function sampleOf(sim: Simulation, atMs: number): Sample {
-  const live = sim.replicas.filter(({ blocked }) => !blocked);
-  const ids = new Set(live.flatMap(({ memberId }) => memberId ?? []));
-  const views = live.map(({ members }) => members).filter((members) => members !== undefined);
-  const sizes = views.map(({ length }) => length);
-  return {
-    atMs,
-    live: live.length,
-    joined: views.length,
-    ready: views.length,
-    membersMin: least(sizes),
-    membersMax: most(sizes),
-    viewsEqual: views.every((view) => view.length === ids.size && view.every((id) => ids.has(id))),
-    isolated: views.length > 1 ? sizes.filter((size) => size <= 1).length : 0,
-    ...{ rings: 0, suspicions: 0, oldestHeartbeatMs: 0, instancesMin: 0, instancesMax: 0 },
-    ...{ lookupsAgree: false, lookupsSucceed: false, queued: 0, bytesPerNodeS: 0 },
   };
 }
 

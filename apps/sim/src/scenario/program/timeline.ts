@@ -1,14 +1,17 @@
 import { MlError } from '@ml/runtime';
 import { SimUsageError } from '../../errors.ts';
 import { described } from '../../faults/describe.ts';
+import { entryName, FaultWarnings } from '../../faults/fault-warnings.ts';
 import type { FaultRecord } from '../../faults/faults.ts';
 import type { TimelineEntry } from '../../faults/timeline.ts';
-import { seconds } from '../../format.ts';
+import { isLasting } from '../../faults/verbs.ts';
 import type { Step, Steps } from './steps.ts';
 
 interface Due {
   readonly atMs: number;
   readonly run: () => void;
+  /** Whether it can begin before the program has run. A deploy cannot: its default depends on how the program joins. */
+  readonly canLead?: boolean;
 }
 
 /** Carries out the timeline of a program's scenario. Its owner advances time, and calls {@link runDue} at {@link nextMs}. */
@@ -23,6 +26,7 @@ export class ProgramTimeline {
   readonly #open = new Set<{ readonly entry: TimelineEntry; readonly isOver?: Step['isOver'] }>();
   /** Those of them that are work, such as a deploy. */
   readonly #working = new Set<object>();
+  readonly #warnings = new FaultWarnings();
   #lastChangeMs: number | undefined;
   #failure: unknown;
 
@@ -33,6 +37,7 @@ export class ProgramTimeline {
       Array.from({ length: entry.times ?? 1 }, (_, turn) => ({
         atMs: entry.at + turn * (entry.every ?? 0),
         run: () => this.#begin(entry, index),
+        canLead: isLasting(entry) || entry.note !== undefined,
       })),
     );
     this.#due = all.sort((a, b) => a.atMs - b.atMs).reverse();
@@ -68,6 +73,17 @@ export class ProgramTimeline {
     return this.#failure;
   }
 
+  /** What was not injected as written. Call it when the run is over. */
+  finish(): readonly string[] {
+    this.#steps.finish();
+    return this.#warnings.lines;
+  }
+
+  /** Begins the lasting faults of 0s. Call it before time passes, or the first replica's top level escapes them. */
+  runLeading(): void {
+    while (this.nextMs === 0 && this.#due.at(-1)?.canLead) this.#due.pop()?.run();
+  }
+
   /** Begins and ends everything that is due by `atMs`. */
   runDue(atMs: number): void {
     while (this.nextMs <= atMs) this.#due.pop()?.run();
@@ -85,9 +101,12 @@ export class ProgramTimeline {
       return;
     }
     const track = (work: () => unknown): void =>
-      void this.#track(entry, `timeline.${index} (${seconds(fromMs)} ${described(entry)})`, work);
+      void this.#track(entry, entryName(index, fromMs, entry), work);
     track(() => {
-      const { work, undo, lasts, isOver } = this.#steps.begin(entry);
+      const { work, undo, lasts, isOver } = this.#steps.begin(
+        entry,
+        this.#warnings.about(index, fromMs, entry),
+      );
       const lastingMs = entry.for ?? (entry.restart && 0);
       const inForce = { entry, isOver };
       if (lasts === true || lastingMs !== undefined) this.#open.add(inForce);

@@ -13,6 +13,7 @@ export type LinkState = 'open' | 'drop' | 'reject';
 export interface Path {
   linkState(): LinkState;
   latencyMs(): number;
+  onClose(): void;
 }
 
 /** The socket in front of an {@link Endpoint}. It is called inside its process. */
@@ -109,6 +110,7 @@ export class Endpoint {
     this.#inbox.length = 0;
     this.#receiver = undefined;
     this.#unwatch();
+    this.#path.onClose();
   }
 
   #send(segment: Segment): void {

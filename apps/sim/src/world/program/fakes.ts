@@ -1,3 +1,4 @@
+import { basename, isAbsolute } from 'node:path';
 import { Deferred } from '@ml/runtime';
 import { systemError } from './node-realm.ts';
 import type { Scheduler } from './node-scheduler.ts';
@@ -17,6 +18,11 @@ interface ActiveFault {
   readonly replicas: readonly string[] | undefined;
   readonly delayMs: number;
   readonly healed: Deferred<void>;
+}
+
+/** The name of a fake in labels and errors. These enter the trace, which must not depend on the project's folder. */
+export function shortName(name: string): string {
+  return isAbsolute(name) ? basename(name) : name;
 }
 
 /** A module that all replicas share in place of a real one, and the faults between them and it. */
@@ -71,7 +77,7 @@ export class Fake {
     const blocking = () => this.#faultsOf(replica).find(({ type }) => type !== 'slow');
     for (let fault = blocking(); fault !== undefined; fault = blocking()) {
       if (fault.type === 'down' && code !== undefined) {
-        throw systemError(code, `${code}: the fake ${this.name} is down`);
+        throw systemError(code, `${code}: the fake ${shortName(this.name)} is down`);
       }
       await fault.healed.promise;
     }

@@ -52,6 +52,7 @@ const START_SPREAD_MS = 500;
 export class Fleet {
   readonly all: SupervisedReplica[] = [];
   readonly #world: World;
+  readonly #adding = new Set<() => void>();
   #release: Release;
   /** The rollout that is in progress. */
   #busy: string | undefined;
@@ -79,13 +80,26 @@ export class Fleet {
     const { scheduler } = this.#world;
     const random = scheduler.random.fork(`start ${this.all.length}`);
     const started: Promise<void>[] = [];
-    for (let left = count; left > 0; left--) {
+    const startNext = (): void => {
       const replica = new SupervisedReplica(this.#world, this.all.length, this.#release);
       this.all.push(replica);
       started.push(replica.start());
-      if (left > 1) await scheduler.sleep((random.float() * START_SPREAD_MS) / count);
+    };
+    const startRest = (): void => {
+      while (started.length < count) startNext();
+    };
+    this.#adding.add(startRest);
+    while (started.length < count) {
+      startNext();
+      if (started.length < count) await scheduler.sleep((random.float() * START_SPREAD_MS) / count);
     }
+    this.#adding.delete(startRest);
     await Promise.all(started);
+  }
+
+  /** Starts now the replicas that {@link add} would start within the next moments, so that a fault can reach them. */
+  startPending(): void {
+    for (const startRest of this.#adding) startRest();
   }
 
   /** Makes a load balancer decide which replicas are ready. Resolves when the running ones are. */

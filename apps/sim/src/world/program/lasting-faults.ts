@@ -2,10 +2,11 @@ import { SimUsageError } from '../../errors.ts';
 import { seconds } from '../../format.ts';
 import { POSTGRES } from './activity.ts';
 import type { Reach } from './disruption.ts';
-import { FAKE_FAULTS, type FakeFault } from './fakes.ts';
+import { FAKE_FAULTS, type FakeFault, shortName } from './fakes.ts';
 import type { Fleet, ReplicaRef } from './fleet.ts';
 import type { DnsFault } from './name-service.ts';
 import type { Rule } from './network.ts';
+import { warnOnce } from './node-warnings.ts';
 import { checkOptions, type Duration, milliseconds, oneOf } from './options.ts';
 import type { Slowdown } from './replica.ts';
 import type { World } from './world.ts';
@@ -113,6 +114,14 @@ export class LastingFaults {
     return this.#cut(label, [...near, ...far], crosses, options);
   }
 
+  breakLinkFromRest(group: Replicas): LastingFault {
+    const inside = this.#names('breakLink', group);
+    const crosses = (from: string, to: string): boolean =>
+      inside.includes(to) && !inside.includes(from);
+    const label = `break the link from the rest to ${inside.join(', ')}`;
+    return this.#cut(label, inside, crosses, { mode: 'one-way' });
+  }
+
   blockInbound(replicas: Replicas, options: InboundOptions): LastingFault {
     checkOptions('blockInbound', options, { mode: 0 });
     const mode = oneOf('mode', options.mode ?? 'drop', ['drop', 'reject']);
@@ -135,19 +144,21 @@ export class LastingFaults {
     this.#world.journal.begin(label, names, { type: 'links', isSilent: true, cuts: () => true })();
   }
 
-  clockSkew(replica: ReplicaRef, by: Duration): void {
+  clockSkew(replicas: Replicas, by: Duration): void {
     const ms = milliseconds('the step', by, Number.NEGATIVE_INFINITY);
     if (ms === 0) throw new SimUsageError('a clock skew of 0 changes nothing');
-    const [name = ''] = this.#names('clockSkew', replica);
-    this.#fleet.find(name).skewMs += ms;
     const step = `${ms < 0 ? 'back' : 'forward'} by ${seconds(Math.abs(ms))}`;
-    this.#world.journal.begin(`step the clock of ${name} ${step}`, [name], this.#stillRunning)();
+    for (const name of new Set(this.#names('clockSkew', replicas))) {
+      this.#fleet.find(name).skewMs += ms;
+      this.#world.journal.begin(`step the clock of ${name} ${step}`, [name], this.#stillRunning)();
+    }
   }
 
   breakDns(fault: DnsFault): LastingFault {
     oneOf('the DNS fault', fault, ['stale', 'partial', 'down']);
     const { names } = this.#world;
-    if (!names.hasServices) {
+    // At 0 the program has not run yet, so its names are unknown.
+    if (!names.hasServices && this.#world.scheduler.now > 0) {
       throw new SimUsageError('breakDns hits nobody: the program joins through no DNS name');
     }
     const reach = { type: 'dns' } as const;
@@ -174,7 +185,7 @@ export class LastingFaults {
     const state = { slow: `slow by ${seconds(delayMs)}`, down: 'down', partition: 'unreachable' }[
       type
     ];
-    const subject = fake === this.#world.postgres?.fake ? 'PostgreSQL' : `fake ${name}`;
+    const subject = fake === this.#world.postgres?.fake ? 'PostgreSQL' : `fake ${shortName(name)}`;
     const label = `${subject} is ${state}${replicas ? ` for ${replicas.join(', ')}` : ''}`;
     const reach = { type: 'dependency', name, isSilent: type === 'partition' } as const;
     return this.#begin(
@@ -198,7 +209,12 @@ export class LastingFaults {
     if (replicas.every(({ removed }) => removed)) {
       throw new SimUsageError(`${verb} hits nobody: name a replica whose machine exists`);
     }
-    return replicas.map(({ name }) => name);
+    for (const { name } of replicas.filter(({ removed }) => removed))
+      warnOnce(
+        'ML_SIM_USAGE',
+        `${verb}() skips ${name}, whose machine is gone; take one of sim.replicas`,
+      );
+    return replicas.filter(({ removed }) => !removed).map(({ name }) => name);
   }
 
   #cut(

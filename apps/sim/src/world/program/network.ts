@@ -54,6 +54,8 @@ export class Network {
   readonly #addresses = new Set<string>();
   readonly #rules = new Set<Rule>();
   readonly #silences: Silence[] = [];
+  /** The names at the ends of each connection that neither end has closed. */
+  readonly #open = new Set<readonly [string, string]>();
   readonly #sharingLoopback = new WeakSet<SimProcess>();
   readonly #everListened = new Set<number>();
   #portCount = 0;
@@ -112,6 +114,11 @@ export class Network {
   /** What {@link silence} has been given, oldest first. */
   get silences(): readonly Silence[] {
     return this.#silences;
+  }
+
+  /** The names at the ends of each open connection. */
+  get connections(): readonly (readonly [string, string])[] {
+    return [...this.#open];
   }
 
   /** Silences open connections for good, as when a NAT forgets them. Later ones work. */
@@ -185,12 +192,15 @@ export class Network {
   ): void {
     const silences = this.#silences;
     const earlier = silences.length;
+    const ends = [owner.name, listener.owner.name] as const;
+    this.#open.add(ends);
     const pathOf = (sender: string, receiver: string): Path => ({
       linkState: () =>
         silences.some((isSilent, at) => at >= earlier && isSilent(sender, receiver))
           ? 'drop'
           : this.linkState(owner.name, listener.owner.name),
       latencyMs: () => this.#latencyMs(),
+      onClose: () => this.#open.delete(ends),
     });
     const [out, back] = [
       pathOf(owner.name, listener.owner.name),

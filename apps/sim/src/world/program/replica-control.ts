@@ -2,6 +2,7 @@ import { Deferred } from '@ml/runtime';
 import { SimUsageError } from '../../errors.ts';
 import { restartBackoffMs } from '../restart-backoff.ts';
 import type { Moment } from './activity.ts';
+import { shortName } from './fakes.ts';
 import { type Fleet, graceOf, type ReplicaRef, type StopOptions } from './fleet.ts';
 import { checkOptions, type Duration, integer, milliseconds, oneOf } from './options.ts';
 import type { SimProcess } from './process.ts';
@@ -42,7 +43,7 @@ export class ReplicaControl {
     const { found, moment } = struck;
     const after =
       moment.type === 'call'
-        ? `its call to ${moment.call.dependency}: ${moment.call.describe()}`
+        ? `its call to ${shortName(moment.call.dependency)}: ${moment.call.describe()}`
         : 'a response';
     const { end } = this.#begin(`kill ${found.name} just after ${after}`, found);
     if (found.state !== 'down') found.owner.signal('SIGKILL');

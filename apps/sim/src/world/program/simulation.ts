@@ -1,4 +1,3 @@
-import { emitWarning } from 'node:process';
 import { types } from 'node:util';
 import { ProgramError, SimUsageError } from '../../errors.ts';
 import { seconds } from '../../format.ts';
@@ -15,6 +14,7 @@ import {
   type SilenceOptions,
 } from './lasting-faults.ts';
 import type { DnsFault } from './name-service.ts';
+import { warnOnce } from './node-warnings.ts';
 import { checkOptions, type Duration, milliseconds } from './options.ts';
 import type { LogLine, ProgramRecord } from './record.ts';
 import type { Replica } from './replica.ts';
@@ -34,8 +34,6 @@ export interface Traffic {
 const POLL_MS = 100;
 /** Not a member of the class, whose type is public. */
 const internals = new WeakMap<Simulation, { readonly world: World; readonly fleet: Fleet }>();
-/** The refusals that this real process has warned of. */
-const warned = new Set<string>();
 
 /**
  * Replicas of a program in virtual time. Time passes only while a method that returns a promise is pending, and several can
@@ -334,6 +332,11 @@ export class Simulation {
     return this.#faults.breakLink(from, to, options);
   }
 
+  /** @internal No replica outside the group can connect to it, including those that start later. */
+  breakLinkFromRest(group: Replicas): LastingFault {
+    return this.#faults.breakLinkFromRest(group);
+  }
+
   /** No other replica can connect to these, and the connections that others have opened break. Their own connections work. */
   blockInbound(replicas: Replicas, options: InboundOptions = {}): LastingFault {
     return this.#faults.blockInbound(replicas, options);
@@ -344,13 +347,13 @@ export class Simulation {
     this.#faults.silenceConnections(replicas, options);
   }
 
-  /** Steps a replica's wall clock forward, or back if `by` is negative. Its timers are not affected. */
-  clockSkew(replica: ReplicaRef, by: Duration): void {
+  /** Steps wall clocks forward, or back if `by` is negative. Timers are not affected. */
+  clockSkew(replica: Replicas, by: Duration): void {
     this.#faults.clockSkew(replica, by);
   }
 
   /** The earlier name of {@link clockSkew}. */
-  stepClock(replica: ReplicaRef, by: Duration): void {
+  stepClock(replica: Replicas, by: Duration): void {
     this.clockSkew(replica, by);
   }
 
@@ -380,9 +383,7 @@ export class Simulation {
   /** A test has no report, so a refusal that the program swallows would go unseen. */
   #warnOfRefusals(): void {
     for (const { replica, text } of this.warnsOfRefusals ? this.#world.journal.refusals : []) {
-      if (warned.has(text)) continue;
-      warned.add(text);
-      emitWarning(`${this.#program} on ${replica}: ${text}`, { code: 'ML_SIM_REFUSED' });
+      warnOnce('ML_SIM_REFUSED', `${this.#program} on ${replica}: ${text}`, text);
     }
   }
 

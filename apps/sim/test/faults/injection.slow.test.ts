@@ -1,0 +1,238 @@
+import { describe, expect, test } from 'vitest';
+import { readScenario, runScenario } from '../../src/index.ts';
+import { runJson } from '../../src/report/json.ts';
+import { runHtml } from '../../src/report/run-html.ts';
+import { summaryText } from '../../src/report/summary.ts';
+import { builtInNames, scenarioFile } from '../../src/scenario/node-files.ts';
+import { timelineLines } from '../../src/scenario/run.ts';
+
+const MEMBERS = 'mode: membership, nodes: [{ count: 4, zones: [a, b] }]';
+const SERVERS = 'nodes: 3, config: { ring: { num_tokens: 4 } }';
+const PRODUCT =
+  'product: pyroscope, nodes: [{ count: 3, name: i, component: ingester }, { name: q, component: querier }]';
+const LOSE = '{ at: 5s, replace_machine: { nodes: node-1, after: 1s } }';
+
+const read = (world: string, entries: string) =>
+  readScenario('s', `{ description: d, duration: 30s, ${world}, timeline: [${entries}] }`);
+
+async function run(world: string, entries: string) {
+  const result = await runScenario(read(world, entries));
+  const up = result.nodes.filter(({ state }) => state === 'up').map(({ name }) => name);
+  return { ...result, up, labels: result.faults?.map(({ label }) => label) };
+}
+
+describe('a lost machine', () => {
+  test.each(['random 1', 'zone b', 'node-*', '25%'])('is not lost again by %s', async (nodes) => {
+    const entry = `{ at: 5s, every: 2s, times: 10, replace_machine: { nodes: ${nodes}, after: 1s } }`;
+    const { up, warnings } = await run(MEMBERS, entry);
+    expect([up.length, warnings]).toEqual([4, []]);
+  });
+
+  test.each([
+    [`${LOSE}, { at: 9s, kill: node-0 }, { at: 10s, start: all }`, 4],
+    [`{ at: 4s, kill: node-1, for: 9s }, ${LOSE}`, 4],
+    [`{ at: 4s, restart: node-1, for: 9s }, ${LOSE}`, 4],
+    [`{ at: 4s, crash_loop: node-1 }, ${LOSE}`, 4],
+    [`{ at: 4s, deploy: { nodes: node-1, down_for: 9s } }, ${LOSE}`, 4],
+    [
+      '{ at: 5s, ip_reuse: { of: node-1, name: x } }, { at: 9s, kill: x }, { at: 10s, start: all }',
+      4,
+    ],
+    [
+      '{ at: 5s, blue_green: { overlap: 1s } }, { at: 20s, kill: node-5 }, { at: 21s, start: all }',
+      4,
+    ],
+    [`${LOSE}, { at: 10s, start: node-1 }`, 5],
+    ['{ at: 5s, scale: { remove: 2 } }, { at: 20s, start: all }', 4],
+    [
+      '{ at: 2s, scale: { remove: 2 } }, { at: 15s, every: 2s, times: 5, replace_machine: { nodes: random 1, after: 1s } }',
+      2,
+    ],
+  ])('returns only by name: [%s] leaves %d nodes', async (entries, count) => {
+    const { up, warnings } = await run(MEMBERS, entries);
+    expect([up.length, warnings]).toEqual([count, []]);
+  });
+
+  test.each(['replace_machine: watcher', 'blue_green: { overlap: 1s }'])(
+    'passes on the settings of its group in %s',
+    async (entry) => {
+      let last: object | undefined;
+      const world =
+        'nodes: [{ count: 2 }, { name: watcher, listed: false, config: { ring: { mode: observer } } }]';
+      await runScenario(read(world, `{ at: 5s, ${entry} }`), {
+        onCluster: (cluster) =>
+          cluster.observe(() => {
+            last = cluster.nodes.at(-1)?.spec;
+          }),
+      });
+      expect(last).toMatchObject({
+        name: expect.stringMatching(/^node-/),
+        listed: false,
+        config: { ring: { mode: 'observer' } },
+      });
+    },
+  );
+});
+
+describe('what cannot be injected warns, and is not listed', () => {
+  test.each([
+    [SERVERS, 'link: { corrupt: 100% }', 'mode: datagram', []],
+    [SERVERS, 'link: { duplicate: 5%, loss: 1% }', 'link.duplicate', ['link loss 1%']],
+    [PRODUCT, 'link: { reorder: 5%, reorder_by: 1s }', 'link.reorder', []],
+    [`${SERVERS}, network: { corrupt: 1% }`, 'note: x', 'network.corrupt', ['note: x']],
+    [
+      `${MEMBERS}, network: { mode: tcp, zones: [{ from: a, to: b, reorder: 1% }] }`,
+      'note: x',
+      'network.zones.0.reorder',
+      ['note: x'],
+    ],
+    [
+      SERVERS,
+      'block: { from: node-0, to: node-1 }',
+      'both ways',
+      ['break_link from node-0, to node-1'],
+    ],
+    [
+      SERVERS,
+      'mode: one-way, break_link: { from: node-0, to: node-1 }',
+      'both ways',
+      ['break_link from node-0, to node-1'],
+    ],
+    [
+      MEMBERS,
+      'every: 2s, times: 3, partition: [node-0, rest]',
+      'add "for"',
+      ['partition node-0 | rest'],
+    ],
+    [
+      SERVERS,
+      'every: 2s, times: 3, clock_skew: { nodes: node-0, by: 1s }',
+      'do not add up',
+      ['clock_skew node-0, by 1s'],
+    ],
+    [
+      SERVERS,
+      'every: 2s, times: 2, forget: node-1 }, { at: 9s, kill: node-1',
+      'no ring entry',
+      ['kill node-1', 'forget instances node-1'],
+    ],
+    [PRODUCT, 'forget: q', 'no ring entry', []],
+    [PRODUCT, 'forget: [q, i-1]', 'skipped q', ['forget instances i-1']],
+  ])('%s: %s', async (world, entry, warning, labels) => {
+    const result = await run(world, `{ at: 10s, ${entry} }`);
+    expect(result).toMatchObject({ warnings: [expect.stringContaining(warning)], labels });
+  });
+
+  test.each([
+    ['kill: [node-1, node-2]', ['kill node-2']],
+    ['pause: [node-1, node-2], for: 1s', ['pause node-2']],
+    ['partition: [[node-1, node-2], rest]', ['partition node-2 | rest']],
+    ['slow_cpu: { nodes: [node-1, node-2], turn: 1ms }, for: 1s', ['slow_cpu node-2, turn 1ms']],
+    ['replace_machine: node-1', []],
+    ['start: all', []],
+  ])('after node-1 is lost: %s', async (entry, labels) => {
+    const result = await run(MEMBERS, `${LOSE}, { at: 10s, ${entry} }`);
+    expect(result.warnings).toEqual([
+      expect.stringMatching(/^timeline\.1 \(10s .*skipped (node-1|all)/),
+    ]);
+    expect(result.labels?.slice(1)).toEqual(labels);
+    expect(result.faults?.slice(1).flatMap(({ nodes }) => nodes)).not.toContain('node-1');
+  });
+
+  test.each([
+    ['{ at: 1ms, kill: all }', 'after start.spread'],
+    [
+      '{ at: 5s, slow_cpu: { nodes: [node-0, node-4], turn: 1ms } }, { at: 9s, scale: { add: 1 } }',
+      'skipped node-4',
+    ],
+    [
+      '{ at: 5s, clock_skew: { nodes: all, by: 1s } }, { at: 9s, clock_skew: { nodes: random 1, by: 1s } }',
+      'replaced the skew',
+    ],
+  ])('%s', async (entries, warning) => {
+    expect((await run(MEMBERS, entries)).warnings).toEqual([expect.stringContaining(warning)]);
+  });
+
+  test('in the text, JSON and HTML reports, and the run still passes', async () => {
+    const entry = '{ at: 5s, for: 1s, link: { corrupt: 1% } }';
+    const result = await run(`${SERVERS}, assert: [members == 3 within 5s after heal]`, entry);
+    expect(result.passed).toBe(true);
+    for (const report of [summaryText, runJson, runHtml])
+      expect(report(result)).toContain('timeline.0.link.corrupt: not injected');
+    expect(timelineLines(read(SERVERS, entry))).toEqual([]);
+  });
+});
+
+test.each([
+  '{ at: 5s, link: { corrupt: 1% } }, { at: 6s, block: { from: node-0, to: node-1 } }',
+  '{ at: 5s, every: 4s, times: 3, pause: node-0 }, { at: 6s, every: 4s, times: 3, resume: node-0 }',
+  '{ at: 5s, every: 4s, times: 3, link: { loss: 9% } }, { at: 7s, every: 4s, times: 3, link: { loss: 0 } }',
+  '{ at: 5s, every: 4s, times: 3, slow_cpu: { nodes: random 1, turn: 1ms } }',
+  '{ at: 5s, clock_skew: { nodes: node-0, by: 1s } }, { at: 6s, clock_skew: { nodes: node-0, by: 0s } }, { at: 7s, clock_skew: { nodes: node-0, by: 2s } }',
+  '{ at: 5s, kill: node-0, for: 9s }, { at: 6s, partition: [[node-0, node-1], rest] }',
+  '{ at: 5s, kill: node-0 }, { at: 6s, kill: [node-*] }',
+])('[%s] is injected as written', async (entries) => {
+  expect((await run(MEMBERS, entries)).warnings).toEqual([]);
+});
+
+test.each(builtInNames().filter((name) => /clock|future|forgotten$/.test(name)))(
+  'the built-in scenario %s, whose faults only a run can judge, does not warn',
+  async (name) => {
+    const { warnings, passed } = await runScenario(readScenario(name, scenarioFile(name).yaml));
+    expect([warnings, passed]).toEqual([[], true]);
+  },
+);
+
+test('the printed timeline has the mode and the repetitions', () => {
+  const entry =
+    '{ at: 5s, for: 1s, every: 7s, times: 3, mode: one-way, break_link: { from: node-0, to: node-1 } }';
+  expect(timelineLines(read(MEMBERS, entry))).toEqual([
+    '5s break_link from node-0, to node-1 (one-way) for 1s, 3 times, every 7s',
+  ]);
+});
+
+test('a selector stands for a block with only nodes, and errors in a block keep their place', () => {
+  const [short, long] = ['[node-1]', '{ nodes: node-1 }'].map(
+    (value) => read(MEMBERS, `{ at: 5s, restart: ${value} }`).text.timeline,
+  );
+  expect(short).toEqual(long);
+  expect(() => read(MEMBERS, '{ at: 5s, restart: { nodes: node-1, adress: new } }')).toThrow(
+    'unknown key "adress"; write one of nodes, address, disk',
+  );
+  expect(() => read(MEMBERS, '{ at: 5s, restart: { address: new } }')).toThrow('restart.nodes');
+  expect(() => read(MEMBERS, '{ at: 5s, restart: 3 }')).toThrow('a block with "nodes"');
+});
+
+test('a crash that nobody detected has no duration', async () => {
+  const result = await run(
+    `${MEMBERS}, assert: [detection max < 1m]`,
+    '{ at: 5s, restart: node-1 }',
+  );
+  expect(result.verdicts[0]?.found).toBe('nothing was measured; 3 of 3 never finished');
+  expect(summaryText(result)).toContain('detection of crashes: 3 of 3 never finished\n');
+  expect(runHtml(result)).not.toContain('<td>0ms</td>');
+});
+
+describe('an empty ring', () => {
+  const EMPTY = 'product: pyroscope, nodes: [{ count: 2, component: distributor }]';
+
+  test.each([
+    'oldest heartbeat age < 1s',
+    'unhealthy instances == 0',
+    'lookups agree',
+    'lookups agree within 9s after 5s',
+  ])('fails %s', async (assertion) => {
+    const { verdicts } = await run(`${EMPTY}, assert: [${assertion}]`, '');
+    expect(verdicts).toMatchObject([
+      { held: false, found: expect.stringMatching(/no instance|no live node/) },
+    ]);
+  });
+
+  test('fails nothing while it fills', async () => {
+    const world = `product: pyroscope, nodes: [{ component: distributor }, { name: i, component: ingester, started: false }],
+      assert: [instances == 0 at 5s, oldest heartbeat age < 20s, unhealthy instances == 0 throughout,
+        unhealthy instances in ingester == 0 after 5s, unhealthy instances in ingester == 0 at 5s]`;
+    const { verdicts } = await run(world, '{ at: 10s, start: i }');
+    expect(verdicts.map(({ held }) => held)).toEqual([true, true, true, true, false]);
+  });
+});
