@@ -78,6 +78,9 @@ export interface Chart {
 export interface Table {
   readonly title: string;
   readonly rows: readonly (readonly string[])[];
+  /** The style of a cell. Row 0 is the first below the heading. */
+  readonly classOf?: (row: number, column: number) => 'best' | 'bad' | undefined;
+  readonly notes?: readonly string[];
 }
 
 /** The part of a report that its script draws. */

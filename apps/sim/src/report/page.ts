@@ -22,9 +22,20 @@ ${parts.join('\n')}
 }
 
 /** A card with a table. */
-export function tableHtml({ title, rows: [head = [], ...body] }: Table): string {
-  const row = (cells: readonly string[], tag: string): string =>
-    `<tr>${cells.map((cell) => `<${tag}>${escapeHtml(cell)}</${tag}>`).join('')}</tr>`;
+export function tableHtml({
+  title,
+  rows: [head = [], ...body],
+  classOf,
+  notes = [],
+}: Table): string {
+  const cell = (text: string, tag: string, name?: string): string =>
+    `<${tag}${name ? ` class="${name}"` : ''}>${escapeHtml(text)}</${tag}>`;
+  const rows = [
+    head.map((text) => cell(text, 'th')),
+    ...body.map((texts, row) =>
+      texts.map((text, column) => cell(text, 'td', classOf?.(row, column))),
+    ),
+  ].map((cells) => `<tr>${cells.join('')}</tr>`);
   const name = escapeHtml(title);
-  return `<section class="card"><h2>${name}</h2><div class="scroll" tabindex="0" role="region" aria-label="${name}"><table>${row(head, 'th')}${body.map((cells) => row(cells, 'td')).join('')}</table></div></section>`;
+  return `<section class="card"><h2>${name}</h2><div class="scroll" tabindex="0" role="region" aria-label="${name}"><table>${rows.join('')}</table></div>${notes.map((text) => cell(text, 'p', 'note')).join('')}</section>`;
 }

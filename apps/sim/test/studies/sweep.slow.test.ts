@@ -47,6 +47,25 @@ describe('ml-sim sweep', () => {
     expect(err).toMatch(/4 of 4 runs, \d+x real time/);
   });
 
+  test('names the best combination, marks the best values, and leaves out empty columns', async () => {
+    const [idle, html] = [join(folder, 'idle.yaml'), join(folder, 'idle.html')];
+    const timeline = 'timeline: [{ at: 5s, link: { corrupt: 1% } }]';
+    writeFileSync(idle, SCENARIO.replace(/workload.*/s, `${timeline}\nassert: [deaths == 0]`));
+    const vary = ['--vary', 'memberlist.pull_push_interval=1s,30s', '--workers', '1'];
+    const { out } = await mlSim(['sweep', idle, ...vary, '--html', html]);
+    expect(out).toMatch(/^pull_push_interval +held +oldest heartbeat +traffic per node/m);
+    expect(out.match(/^ +\d+s .*B\/s \*/gm)).toEqual([expect.stringMatching(/^ +30s/)]);
+    expect(out.match(/^WARN +timeline.0.link.corrupt/gm)).toHaveLength(1);
+    const page = readFileSync(html, 'utf8');
+    expect(page).toMatch(/<h1>(Fastest|Cheapest)/);
+    expect(page).toMatch(
+      /<h\d>(Fastest and c|C)heapest: [^<]*<\/h\d><pre>memberlist.pull_push_interval=30s</,
+    );
+    expect(page).toMatch(/<td class="best">[\d.]+ k?B\/s</);
+    for (const text of ['including its start', 'timeline.0.link.corrupt'])
+      expect(page).toContain(text);
+  });
+
   test('gives the same output twice, and writes the same rows to its files', async () => {
     const json = join(folder, 'out.json');
     const html = join(folder, 'out.html');

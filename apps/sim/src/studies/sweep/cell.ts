@@ -28,6 +28,8 @@ export interface Cell {
 export interface CellOutcome {
   readonly verdicts: readonly Verdict[];
   readonly undecided: readonly string[];
+  /** What was not injected as written. */
+  readonly warnings: readonly string[];
   readonly endMs: number;
   readonly executedEvents: number;
   /** Propagation of the workload's writes, including those that never arrived. */
@@ -82,12 +84,13 @@ export async function runCell(
 }
 
 function outcomeOf(result: RunResult, heartbeats: HeartbeatFigures | undefined): CellOutcome {
-  const { samples, verdicts, undecided = [] } = result;
+  const { samples, verdicts, undecided = [], warnings = [] } = result;
   const findings = { samples, ...result.findings };
   const { totals, endMs } = findings;
   return {
     verdicts,
     undecided,
+    warnings,
     endMs,
     executedEvents: result.executedEvents,
     propagation: durationsOf(findings, 'propagation'),

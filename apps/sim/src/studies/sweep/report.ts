@@ -1,9 +1,10 @@
 import { FILE_VERSIONS } from '../../file-version.ts';
-import { seconds } from '../../format.ts';
 import { scatterSvg } from '../../report/chart.ts';
 import { escapeHtml } from '../../report/escape.ts';
+import type { Table } from '../../report/model.ts';
 import { pageHtml, tableHtml } from '../../report/page.ts';
 import { textTable } from '../../report/table.ts';
+import { bestRows, type Column, cellText, columnsOf, speedOf, TRAFFIC } from './columns.ts';
 import type { SweepRow } from './rows.ts';
 import type { Varied } from './vary.ts';
 
@@ -29,14 +30,24 @@ export function isComplete({ rows, wanted }: SweepReport): boolean {
 /** The result for a terminal: a table, and the assertions that did not hold. */
 export function sweepText(report: SweepReport): string {
   const { rows, wanted } = report;
+  const {
+    rows: [head = [], ...body],
+    classOf,
+    notes,
+  } = tableOf(report);
+  const mark = (row: number, column: number): string =>
+    column < report.varied.length ? '' : classOf(row, column) === 'best' ? ' *' : '  ';
   const lines = [
-    textTable(cellsOf(report)),
+    textTable([
+      head.map((text, column) => text + mark(-1, column)),
+      ...body.map((texts, row) => texts.map((text, column) => text + mark(row, column))),
+    ]),
     '',
-    'p50, p99: time until another node has seen a write, or the run has ended; needs a workload in the scenario',
-    'false: deaths of members that ran and could be reached',
-    'converged: time from the last fault until all nodes see each other',
+    ...notes.map((text) => text.replace('★', '*')),
     '',
+    ...answers(report).map(({ claim, settings }) => `${claim}, with ${settings}`),
     ...rows.flatMap(failureLines),
+    ...warningLines(report).map((text) => `WARN   ${text}`),
     ...(isComplete(report) ? [] : [`PARTIAL: interrupted after ${rows.length} of ${wanted} rows`]),
     conclusionOf(report),
   ];
@@ -65,29 +76,74 @@ export function sweepJson(report: SweepReport): string {
 /** The result as one self-contained HTML file. */
 export function sweepHtml(report: SweepReport): string {
   const { scenario, description, varied, commit, seeds, rows } = report;
-  const points = rows.flatMap(({ p99Ms, bytesPerNodeS, settings }) =>
-    p99Ms === undefined ? [] : [{ x: bytesPerNodeS / 1000, y: p99Ms, text: settings.join(' ') }],
-  );
+  const speed = speedOf(rows);
+  const points = rows.flatMap((row) => {
+    const y = speed.value(row) ?? Number.NaN;
+    const point = { x: row.bytesPerNodeS / 1000, y, text: row.settings.join(' ') };
+    return Number.isFinite(y) && point.x > 0 ? [point] : [];
+  });
   const chart = {
-    title: 'Propagation against bandwidth',
+    title: 'Speed against traffic',
     xLabel: 'kB/s per node',
-    yLabel: 'p99 in ms',
+    yLabel: `${speed.title} in ms`,
     points,
   };
-  const failed = rows
-    .flatMap(failureLines)
-    .map((line) => `<li class="bad">${escapeHtml(line)}</li>`);
-  const partial = isComplete(report)
-    ? ''
-    : `<p class="bad">Partial: interrupted after ${rows.length} of ${report.wanted} rows.</p>`;
+  const tagged = (tag: string, text: string, name = ''): string =>
+    `<${tag}${name && ` class="${name}"`}>${escapeHtml(text)}</${tag}>`;
+  const list = (items: readonly string[], name: string): readonly string[] =>
+    items.length === 0
+      ? []
+      : [`<section class="card"><ul class="${name}">${items.join('')}</ul></section>`];
+  const found = answers(report);
+  const conclusion = conclusionOf(report);
+  const tone = checksNothing(report) ? 'warn' : conclusion.startsWith('passed') ? 'ok' : 'bad';
+  const partial = `Partial: interrupted after ${rows.length} of ${report.wanted} rows.`;
   return pageHtml(`${scenario}: ${varied.map(({ path }) => path).join(', ')}`, [
-    `<section class="headline"><h1>${escapeHtml(conclusionOf(report))}</h1><p>${escapeHtml(description)}</p>`,
-    ...(report.software ?? []).map((line) => `<p class="mute">${escapeHtml(line)}</p>`),
-    `<p class="mute">Commit ${escapeHtml(commit)}, seeds ${seeds.join(', ')}.</p>${partial}</section>`,
-    tableHtml({ title: 'Combinations', rows: cellsOf(report) }),
-    ...(failed.length > 0 ? [`<section class="card"><ul>${failed.join('')}</ul></section>`] : []),
+    '<section class="headline">',
+    ...found.map(
+      ({ claim, settings }, at) => tagged(at === 0 ? 'h1' : 'h2', claim) + tagged('pre', settings),
+    ),
+    tagged(found.length === 0 ? 'h1' : 'p', conclusion, tone),
+    ...(isComplete(report) ? [] : [tagged('p', partial, 'bad')]),
+    ...[
+      description,
+      ...(report.software ?? []),
+      `Commit ${commit}, seeds ${seeds.join(', ')}.`,
+    ].map((line) => tagged('p', line, 'mute')),
+    '</section>',
+    ...list(
+      warningLines(report).map((text) => tagged('li', text)),
+      'warnings',
+    ),
+    tableHtml(tableOf(report)),
     ...(points.length > 0 ? [`<section class="card">${scatterSvg(chart)}</section>`] : []),
+    ...list(
+      rows.flatMap(failureLines).map((text) => tagged('li', text, 'bad')),
+      '',
+    ),
   ]);
+}
+
+/** The fastest and the cheapest of the combinations that passed. Each figure breaks the ties of the other. */
+function answers({ rows }: SweepReport): readonly { claim: string; settings: string }[] {
+  const passed = rows.filter(({ held, runs }) => held === runs.length);
+  const speed = speedOf(rows);
+  const answer = (column: Column, other: Column) => {
+    const tied = bestRows(column, passed);
+    const best =
+      passed.length === 1 && column === speed ? passed[0] : (bestRows(other, tied)[0] ?? tied[0]);
+    if (best === undefined || rows.length === 1) return [];
+    const among = passed.length < rows.length ? ' that passed' : '';
+    const price = columnsOf(rows).includes(other)
+      ? `, ${other.title} ${cellText(other, best)}`
+      : '';
+    const claim = `${column === speed ? 'Fastest' : 'Cheapest'}${among}: ${column.title} ${cellText(column, best)}${price}`;
+    return [{ claim, settings: best.settings.join(' ') }];
+  };
+  const [[fastest], [cheapest]] = [answer(speed, TRAFFIC), answer(TRAFFIC, speed)];
+  if (fastest === undefined || fastest.settings !== cheapest?.settings)
+    return [fastest ?? [], cheapest ?? []].flat();
+  return [{ ...fastest, claim: fastest.claim.replace('Fastest', 'Fastest and cheapest') }];
 }
 
 function conclusionOf(report: SweepReport): string {
@@ -101,43 +157,51 @@ function checksNothing({ rows }: SweepReport): boolean {
   return rows[0]?.runs[0]?.outcome.verdicts.length === 0;
 }
 
-function cellsOf(report: SweepReport): readonly (readonly string[])[] {
+function tableOf(report: SweepReport): Required<Table> {
   const { varied, rows, seeds } = report;
-  const head = [
-    ...varied.map(({ path }) => path),
-    'held',
-    'p50',
-    'p99',
-    'oldest heartbeat',
-    'bytes/s per node',
-    'deaths',
-    'false',
-    'converged',
+  const columns = columnsOf(rows);
+  const checks = !checksNothing(report);
+  // The full paths of four settings would push the figures off the screen.
+  const labels = [
+    ...varied.map(({ path }) => path.replace(/^memberlist\./, '')),
+    ...(checks ? ['held'] : []),
   ];
+  const best = columns.map((column) => new Set(bestRows(column, rows)));
   const body = rows.map((row) => [
     ...row.settings.map((text) => text.slice(text.indexOf('=') + 1)),
-    checksNothing(report) ? '–' : `${row.held}/${seeds.length}`,
-    time(row.p50Ms),
-    time(row.p99Ms),
-    row.oldestHeartbeatMs === 0 ? '–' : seconds(row.oldestHeartbeatMs),
-    row.bytesPerNodeS.toFixed(0),
-    String(row.deaths),
-    String(row.falseDeaths),
-    row.convergedMs === undefined ? 'never' : seconds(row.convergedMs),
+    ...(checks ? [`${row.held}/${seeds.length}`] : []),
+    ...columns.map((column) => cellText(column, row)),
   ]);
-  return [head, ...body];
+  return {
+    title: 'Combinations',
+    rows: [[...labels, ...columns.map(({ title }) => title)], ...body],
+    classOf: (at, column) => {
+      const row = rows[at];
+      if (column === varied.length && row?.failed.length) return 'bad';
+      return row && best[column - labels.length]?.has(row) ? 'best' : undefined;
+    },
+    notes: [
+      '★: the best value of its column, unless all are equal',
+      ...columns.flatMap(({ title, meaning }) => (meaning ? [`${title}: ${meaning}`] : [])),
+    ],
+  };
 }
 
-function failureLines({ settings, failed, undecided, held, runs }: SweepRow): readonly string[] {
-  return [
-    ...failed.map(
-      ({ text, found, seed }) =>
-        `FAILED ${settings.join(' ')}: ${text}  (${found}, seed ${seed}; ${runs.length - held} of ${runs.length} runs failed)`,
-    ),
-    ...undecided.map((text) => `WARN   ${settings.join(' ')}: ${text.replace(/\p{Cc}/gu, ' ')}`),
-  ];
+function failureLines({ settings, failed, held, runs }: SweepRow): readonly string[] {
+  return failed.map(
+    ({ text, found, seed }) =>
+      `FAILED ${settings.join(' ')}: ${text}  (${found}, seed ${seed}; ${runs.length - held} of ${runs.length} runs failed)`,
+  );
 }
 
-function time(ms: number | undefined): string {
-  return ms === undefined ? '–' : seconds(ms);
+/** A warning that every row has stands once, without settings. */
+function warningLines({ rows }: SweepReport): readonly string[] {
+  const ofRows = rows.map(({ runs }) => new Set(runs.flatMap(({ outcome }) => outcome.warnings)));
+  const common = [...(ofRows[0] ?? [])].filter((text) => ofRows.every((own) => own.has(text)));
+  const particular = rows.flatMap(({ settings, undecided }, at) =>
+    [...(ofRows[at] ?? []), ...undecided]
+      .filter((text) => !common.includes(text))
+      .map((text) => `${settings.join(' ')}: ${text}`),
+  );
+  return [...common, ...particular].map((text) => text.replace(/\p{Cc}/gu, ' '));
 }
