@@ -5,6 +5,9 @@ import type { TimelineEntry } from './timeline.ts';
 /** Reports a part of an entry that was not injected, and what to write instead. */
 export type Warn = (what: string, advice: string) => void;
 
+/** Warns of a selector or a node that an entry did not hit, which reports then leave out. */
+export type Skip = (text: string, what: string, advice: string) => void;
+
 /** The advice for a selector that hit nobody. */
 export const SELECT_OTHERS = 'select nodes that exist and are in the right state at that time';
 

@@ -43,6 +43,7 @@ describe('a lost machine', () => {
       4,
     ],
     [`${LOSE}, { at: 10s, start: node-1 }`, 5],
+    ['{ at: 0s, replace_machine: node-1 }', 4],
     ['{ at: 5s, scale: { remove: 2 } }, { at: 20s, start: all }', 4],
     [
       '{ at: 2s, scale: { remove: 2 } }, { at: 15s, every: 2s, times: 5, replace_machine: { nodes: random 1, after: 1s } }',
