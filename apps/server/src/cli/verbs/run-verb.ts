@@ -31,13 +31,14 @@ export async function runVerb({ verb, args, options }: ParsedVerb): Promise<numb
   }
 }
 
-/** Node 20 optimises the WebAssembly of fetch's HTTP parser at the first response, which takes 100 ms of CPU time and 30 MiB. */
+/** V8 optimises the WebAssembly of fetch's HTTP parser within the first responses, which takes up to 100 ms of CPU time and 30 MiB. */
 function skipOptimisingFetch(): void {
-  if (!process.version.startsWith('v20.')) return;
+  // A V8 that lacks the flag would print an error.
+  if (Number.parseInt(process.versions.node, 10) > 24 || 'bun' in process.versions) return;
   const { setFlagsFromString } = process.getBuiltinModule('node:v8');
   // This loads fetch first, since a changed flag invalidates the code cache of Node's own modules.
   new Headers();
-  setFlagsFromString('--liftoff-only');
+  setFlagsFromString('--wasm-tiering-budget=2000000000');
 }
 
 function terminalUntil(signal: AbortSignal): Terminal {
