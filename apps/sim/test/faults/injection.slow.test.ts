@@ -3,7 +3,6 @@ import { readScenario, runScenario } from '../../src/index.ts';
 import { runJson } from '../../src/report/json.ts';
 import { runHtml } from '../../src/report/run-html.ts';
 import { summaryText } from '../../src/report/summary.ts';
-import { builtInNames, scenarioFile } from '../../src/scenario/node-files.ts';
 import { timelineLines } from '../../src/scenario/run.ts';
 
 const MEMBERS = 'mode: membership, nodes: [{ count: 4, zones: [a, b] }]';
@@ -175,14 +174,6 @@ test.each([
 ])('[%s] is injected as written', async (entries) => {
   expect((await run(MEMBERS, entries)).warnings).toEqual([]);
 });
-
-test.each(builtInNames().filter((name) => /clock|future|forgotten$/.test(name)))(
-  'the built-in scenario %s, whose faults only a run can judge, does not warn',
-  async (name) => {
-    const { warnings, passed } = await runScenario(readScenario(name, scenarioFile(name).yaml));
-    expect([warnings, passed]).toEqual([[], true]);
-  },
-);
 
 test('the printed timeline has the mode and the repetitions', () => {
   const entry =

@@ -69,8 +69,8 @@ export function scenarioPath(): string {
   return join(dirname(programFiles(files)), 'scenario.yaml');
 }
 
-export function yamlOf(world: World, timeline: readonly object[]): string {
-  return JSON.stringify({ description: 'A cell.', duration: '30s', ...WORLDS[world], timeline });
+export function yamlOf(world: World, timeline: readonly object[], duration = '30s'): string {
+  return JSON.stringify({ description: 'A cell.', duration, ...WORLDS[world], timeline });
 }
 
 export interface Cell {
@@ -131,14 +131,14 @@ export function cellsOf(verb: string): readonly Cell[] {
 type Verdict = 'effect' | 'refused' | 'warns' | 'silent';
 
 /** Judges cells. It makes each run once. */
-export function judge(): (world: World, cell: Cell) => Promise<Verdict> {
+export function judge(duration?: string): (world: World, cell: Cell) => Promise<Verdict> {
   const path = scenarioPath();
   const runs = new Map<string, ReturnType<typeof observe>>();
   const run = (yaml: string) => runs.get(yaml) ?? runs.set(yaml, observe(path, yaml)).get(yaml);
   return async (world, { timeline, without }) => {
-    const own = await run(yamlOf(world, timeline));
+    const own = await run(yamlOf(world, timeline, duration));
     if (own === undefined) return 'refused';
-    const other = await run(yamlOf(world, without));
+    const other = await run(yamlOf(world, without, duration));
     if (own.seen !== other?.seen) return 'effect';
     const place = `timeline.${timeline.length - 1}`;
     return own.warnings.some((text) => text.startsWith(place)) ? 'warns' : 'silent';

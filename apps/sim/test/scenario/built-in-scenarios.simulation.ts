@@ -18,3 +18,11 @@ test.each(large)('the built-in scenario $name holds', async (scenario) => {
   expect(result.warnings).toEqual([]);
   expect(result.passed).toBe(true);
 });
+
+test.each(builtInNames().filter((name) => /clock|future|forgotten$/.test(name)))(
+  'the built-in scenario %s, whose faults only a run can judge, does not warn',
+  async (name) => {
+    const { warnings, passed } = await runScenario(readScenario(name, scenarioFile(name).yaml));
+    expect([warnings, passed]).toEqual([[], true]);
+  },
+);
