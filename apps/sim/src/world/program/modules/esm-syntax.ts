@@ -32,7 +32,7 @@ export interface ModuleShape {
   /** Whether it has a top-level `await`. */
   readonly isAsync: boolean;
   /** Whether it calls a global timer, clock or source of randomness. */
-  readonly callsAmbient: boolean;
+  readonly callsAmbient?: boolean;
 }
 
 /** Replaces the text between two offsets. */
