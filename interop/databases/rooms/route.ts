@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import { connect, createServer, type Socket } from 'node:net';
+import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 
 /** A TCP port that leads to a Unix socket, and can fall silent as a broken network does. */
 export class Route implements AsyncDisposable {
@@ -19,7 +19,7 @@ export class Route implements AsyncDisposable {
   }
 
   get address(): string {
-    return `127.0.0.1:${this.#server.address().port}`;
+    return `127.0.0.1:${(this.#server.address() as AddressInfo).port}`;
   }
 
   cut(): void {
