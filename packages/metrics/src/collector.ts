@@ -51,7 +51,7 @@ export class Collector {
     await Promise.all(collects.map(async (collect) => collect()));
     const isShared = this.#byCluster.size > 1;
     const values = [...this.#byCluster].flatMap(([cluster, tables]) => {
-      const extra = isShared && cluster !== '' ? { cluster_label: cluster } : {};
+      const extra: Labels<string> = isShared && cluster !== '' ? { cluster_label: cluster } : {};
       return tables.flatMap((table) => samplesOf(table, extra));
     });
     return { help, name, type, values, aggregator };

@@ -250,9 +250,9 @@ describe('rejoining', () => {
     expect(allSee(nodes, 1)()).toBe(true);
   });
 
-  test('is off by default, as in dskit', async () => {
+  test('of all members is off by default, as in dskit', async () => {
     const c = fresh();
-    const nodes = await c.startMany(3);
+    const nodes = await c.startMany(3, { more: { rejoinMissingIntervalMs: 0 } });
     await c.runtime.runFor(5000);
     await cutForLong(c, nodes);
     await c.runtime.runFor(600_000);
