@@ -15,6 +15,7 @@ module.exports = {
     {
       name: 'shop',
       script: join(__dirname, '../dist/service.mjs'),
+      // The workers share one HTTP port. With ownerRouter, each must also listen on a port of its own.
       exec_mode: 'cluster',
       instances: INSTANCES,
       env: { CLUSTER_HOST: '127.0.0.1', JOIN: seeds.join(','), ...(persists && data) },
