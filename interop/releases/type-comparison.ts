@@ -175,7 +175,8 @@ export class TypeComparison {
       .filter(({ declaration }) => !isPrivate(declaration))
       .flatMap(
         (old) =>
-          best(nows.map((now) => this.#signature(old, now, at))) ??
+          // Of equally good ones the last, which is where a released signature stays for `Parameters<>`.
+          best(nows.toReversed().map((now) => this.#signature(old, now, at))) ??
           broken(at, 'no longer callable'),
       );
   }

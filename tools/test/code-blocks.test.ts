@@ -80,6 +80,7 @@ const SHELL_SYNTAX = /^(set -e|for \w+ in [\w -]+; do|done)$/;
 /** Programs that a test runs, and of which the manual may show excerpts. */
 const PROGRAMS = [
   ...list('interop/manual/programs'),
+  'examples/assemble/test/assemble.test.ts',
   'examples/chat/src/main.ts',
   'examples/rooms/src/main.ts',
   'examples/redis-streams/deploy/kubernetes.yaml',

@@ -1,4 +1,5 @@
 import { type Counter, type Gauge, type Registerer, withMetricPrefix } from '@ml/metrics';
+import { onAbort } from '@ml/runtime';
 
 /** The counters of a {@link DnsProvider}. They have the names of dskit, without its prefix and its label `name`. D-11 */
 export interface DnsMetrics {
@@ -6,14 +7,14 @@ export interface DnsMetrics {
   readonly failures: Counter;
 }
 
-/** Registers the metrics. `results` sets the gauge at each scrape until the signal aborts. */
+/** Registers the metrics. `results` sets the gauge at each scrape until the signal aborts, which removes its series. */
 export function registerDnsMetrics(
   registerer: Registerer,
   results: (gauge: Gauge<'addr'>) => void,
   signal: AbortSignal | undefined,
 ): DnsMetrics {
   // The wrapper limits `reset` to this provider's series. Without it, each provider would delete those of the others.
-  withMetricPrefix(registerer, '').gauge({
+  const gauge = withMetricPrefix(registerer, '').gauge({
     name: 'dns_provider_results',
     aggregator: 'max',
     help: 'Addresses of each entry: those of its last lookup, or earlier ones that are kept.',
@@ -21,6 +22,7 @@ export function registerDnsMetrics(
     collect: results,
     ...(signal && { signal }),
   });
+  onAbort(signal, () => gauge.reset());
   return {
     lookups: registerer.counter({
       name: 'dns_lookups_total',

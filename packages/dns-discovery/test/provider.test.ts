@@ -239,3 +239,13 @@ test('only the SRV target that fails keeps its addresses, under its current reco
     failures: [{ spec: 'dnssrv+s.test' }],
   });
 });
+
+test('providers on one registerer keep their own series, each until its signal aborts', async () => {
+  const [metrics, stop] = [memoryMetrics(), new AbortController()];
+  await fixture({ metrics, signal: stop.signal }).provider.resolve([A]);
+  await fixture({ metrics }).provider.resolve([B]);
+  const entries = () => metrics.series('dns_provider_results').map(({ labels }) => labels.addr);
+  expect(entries()).toEqual([A, B]);
+  stop.abort();
+  expect(entries()).toEqual([B]);
+});

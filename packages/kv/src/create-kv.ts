@@ -1,5 +1,5 @@
 import type { Resolver } from '@ml/dns-discovery';
-import { lookupFault, memberLookups } from '@ml/gossip/internal';
+import { memberLookups, seedFault } from '@ml/gossip/internal';
 import {
   checkOptions,
   isRecord,
@@ -30,8 +30,10 @@ export interface MemberlistKvOptions extends CurrentOptions, DeprecatedOptions {
 type Defaulted = 'codecs' | 'dns' | 'resolveHost';
 
 /** Makes the codecs and lookups optional. `MemberlistKvOptions` keeps them required, because released programs read them. */
-type WithResolver<Options extends AnyOptions> = Omit<Options, Defaulted> &
+type WithResolver<Options extends AnyOptions> = Omit<Options, Defaulted | 'join'> &
   Optional<Pick<Options, Defaulted>> & {
+    /** Seed addresses, as in `joinKv()`. Default: none, so others must join this member. */
+    readonly join?: string | readonly string[] | undefined;
     /** Resolves the names in `join`, such as `nodeResolver()` of `@ml/dns-discovery/node`. Default: seeds must be IP addresses. */
     readonly resolver?: Resolver | undefined;
   };
@@ -76,8 +78,10 @@ export function createMemberlistKv(options: OldOptions): Promise<OldKv>;
  * @throws {KvOptionsError | FastJoinError | GossipConfigError | ValuesFileError}
  */
 export function createMemberlistKv(
-  options: MemberlistKvOptions | WithResolver<MemberlistKvOptions>,
+  options: WithResolver<MemberlistKvOptions>,
 ): Promise<MemberlistKv>;
+/** The same, with all parts given. It comes last, because `Parameters<>` reads the last signature. */
+export function createMemberlistKv(options: MemberlistKvOptions): Promise<MemberlistKv>;
 export async function createMemberlistKv(options: WithResolver<AnyOptions>): Promise<MemberlistKv> {
   const kv = newStore('createMemberlistKv', options);
   await kv.start();
@@ -91,16 +95,17 @@ export function prepareMemberlistKv(options: OldOptions): OldKv;
  * {@link MemberlistKv.start}.
  * @throws {KvOptionsError} when the name is empty, or a seed needs a resolver
  */
-export function prepareMemberlistKv(
-  options: MemberlistKvOptions | WithResolver<MemberlistKvOptions>,
-): MemberlistKv;
+export function prepareMemberlistKv(options: WithResolver<MemberlistKvOptions>): MemberlistKv;
+/** The same, with all parts given. It comes last, because `Parameters<>` reads the last signature. */
+export function prepareMemberlistKv(options: MemberlistKvOptions): MemberlistKv;
 export function prepareMemberlistKv(options: WithResolver<AnyOptions>): MemberlistKv {
   return newStore('prepareMemberlistKv', options);
 }
 
 function newStore(where: string, options: WithResolver<AnyOptions>): MemberlistKv {
-  const { resolver, codecs = [], ...rest } = options;
-  const { runtime, transport, dns, resolveHost, join, rejoinSeeds } = options;
+  const { resolver, codecs = [], join: seeds, ...rest } = options;
+  const { runtime, transport, dns, resolveHost } = options;
+  const join = [seeds ?? []].flat();
   checkOptions(where, { runtime, transport, codecs }, DEPENDENCIES, {
     refuse: (message) => new KvOptionsError(message),
     requiresAll: true,
@@ -108,10 +113,17 @@ function newStore(where: string, options: WithResolver<AnyOptions>): MemberlistK
   checkOptions(where, options, OPTIONS, runtime.log);
   if (resolver && dns && resolveHost)
     warnOfArgument(`${where}: resolver is ignored; remove dns and resolveHost`, {}, runtime.log);
-  const fault = lookupFault(options, [join ?? [], rejoinSeeds ?? []].flat());
+  const fault = seedFault(options, join);
   if (fault !== undefined) throw new KvOptionsError(`${where}: ${fault}`);
   const lookups = memberLookups(options, runtime);
   // The deprecated form keeps dskit's behaviour, which has no counters.
   const all = options.config ? codecs : [counterCodec, ...codecs];
-  return new MemberlistKv(currentOptions(where, { ...rest, ...lookups, codecs: all }));
+  return new MemberlistKv(
+    currentOptions(where, {
+      ...rest,
+      ...lookups,
+      ...(seeds !== undefined && { join }),
+      codecs: all,
+    }),
+  );
 }

@@ -1,4 +1,5 @@
-import { isDynamic, parseSpec } from '@ml/dns-discovery';
+import { isDynamic, joinEntries, parseSpec } from '@ml/dns-discovery';
+import { errorMessage } from '@ml/runtime';
 import { isLoopback, parseIp } from '@ml/transport';
 import { JoinAddressError } from '../errors.ts';
 
@@ -29,6 +30,19 @@ export function parseJoinAddress(text: string, defaultPort: number): JoinAddress
   if (host === '') throw new JoinAddressError(text, 'the host is empty');
   const port = portText === undefined ? defaultPort : parsePort(text, portText);
   return { name, host, port };
+}
+
+/** What is wrong with the first malformed join entry, if there is one. */
+export function syntaxFault(entries: string | readonly string[]): string | undefined {
+  try {
+    for (const entry of joinEntries(entries)) {
+      if (isDynamic(entry)) parseSpec(entry);
+      else parseJoinAddress(entry, 0);
+    }
+    return undefined;
+  } catch (error) {
+    return errorMessage(error);
+  }
 }
 
 /** The name or IP in a join entry; empty if the entry is malformed. */

@@ -1,7 +1,7 @@
 import { DnsQueryError, isDynamic, joinEntries, type Resolver } from '@ml/dns-discovery';
 import type { Runtime } from '@ml/runtime';
 import { parseIp } from '@ml/transport';
-import { hostOf } from './address.ts';
+import { hostOf, syntaxFault } from './address.ts';
 import { type SeedLookups, seedLookups } from './seeds.ts';
 
 interface GivenLookups {
@@ -22,15 +22,19 @@ export function memberLookups(given: GivenLookups, runtime: Runtime): SeedLookup
   return { dns: given.dns ?? own.dns, resolveHost: given.resolveHost ?? own.resolveHost };
 }
 
-/** Names a seed that these lookups can never resolve. Without this check, the member would run alone and keep trying. */
-export function lookupFault(
+/**
+ * Names a seed that is malformed, or that these lookups can never resolve. Without this check, the member would run alone and
+ * keep trying. Released programs give `dns`, and are not refused.
+ */
+export function seedFault(
   { resolver, dns, resolveHost }: GivenLookups,
   seeds: string | readonly string[],
 ): string | undefined {
-  if (resolver || dns) return undefined;
-  const isHostName = (host: string): boolean => host !== '' && parseIp(host) === undefined;
+  if (dns) return undefined;
+  const malformed = syntaxFault(seeds);
+  if (malformed !== undefined || resolver) return malformed;
   const name = joinEntries(seeds).find(
-    (entry) => isDynamic(entry) || (!resolveHost && isHostName(hostOf(entry))),
+    (entry) => isDynamic(entry) || (!resolveHost && parseIp(hostOf(entry)) === undefined),
   );
   return name && `the seed ${needsResolver(name)}`;
 }

@@ -1,7 +1,6 @@
-import { isDynamic, joinEntries, parseSpec } from '@ml/dns-discovery';
-import { errorMessage, redactSecrets } from '@ml/runtime';
+import { redactSecrets } from '@ml/runtime';
 import { hideSecret } from '@ml/transport/node';
-import { parseJoinAddress } from './address.ts';
+import { syntaxFault } from './address.ts';
 
 /**
  * Why the option `join` can never lead to a member, or undefined if it can. A name that does not resolve yet is valid.
@@ -17,13 +16,5 @@ export function joinFault(
   if (texts.some((text) => redactSecrets(text) !== text)) {
     return 'join holds a key or a password; give addresses such as "10.0.0.1:7946"';
   }
-  try {
-    for (const entry of joinEntries(texts.map((text) => hideSecret(text, secret)))) {
-      if (isDynamic(entry)) parseSpec(entry);
-      else parseJoinAddress(entry, 0);
-    }
-    return undefined;
-  } catch (error) {
-    return errorMessage(error);
-  }
+  return syntaxFault(texts.map((text) => hideSecret(text, secret)));
 }

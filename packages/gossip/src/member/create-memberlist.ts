@@ -7,6 +7,7 @@ import {
   LimitedLog,
   type OptionNames,
   optionRules,
+  throwIfAborted,
 } from '@ml/runtime';
 import type { Transport } from '@ml/transport';
 import type { Memberlist } from '../api.ts';
@@ -16,7 +17,7 @@ import { PeerConnections } from '../driver/peer-connections.ts';
 import { GossipConfigError } from '../errors.ts';
 import type { ResolveHost } from '../join/join-addresses.ts';
 import { keepJoined } from '../join/keep-joined.ts';
-import { lookupFault, memberLookups } from '../join/member-lookups.ts';
+import { memberLookups, seedFault } from '../join/member-lookups.ts';
 import { Seeds } from '../join/seeds.ts';
 import {
   type AnyOptions,
@@ -80,7 +81,7 @@ type WithSeeds<Options> = Omit<Options, 'resolveHost'> & {
   readonly resolver?: Resolver | undefined;
   /** Replaces `resolver` for host names without a prefix. All addresses that it returns are joined. */
   readonly resolveHost?: ResolveHost | undefined;
-  /** Aborts the start, which closes the member and its transport. It has no effect after that. */
+  /** Aborts the start. If that is during the first join, the member and its transport are closed. It has no effect after the start. */
   readonly signal?: AbortSignal | undefined;
 };
 
@@ -92,9 +93,9 @@ export function createMemberlist(options: OldOptions): Promise<LegacyMemberlist>
  * a long partition. If an option is refused, the transport is not closed.
  * @throws {GossipConfigError | MetaTooLongError} @throws {AbortedError} when `signal` aborts
  */
-export function createMemberlist(
-  options: MemberlistOptions | WithSeeds<MemberlistOptions>,
-): Promise<Memberlist>;
+export function createMemberlist(options: WithSeeds<MemberlistOptions>): Promise<Memberlist>;
+/** The same without seeds. It comes last, because `Parameters<>` reads the last signature. */
+export function createMemberlist(options: MemberlistOptions): Promise<Memberlist>;
 export function createMemberlist(options: WithSeeds<AnyOptions>): Promise<Memberlist> {
   return startMemberlist(options);
 }
@@ -107,12 +108,14 @@ export async function startMemberlist(
   checkDependencies(given);
   checkOptions<object>('createMemberlist', given, OPTIONS, given.runtime.log);
   const { name, runtime, join, signal, onEvent } = given;
-  const fault = lookupFault(given, join ?? []);
+  const fault = seedFault(given, join ?? []);
   if (fault !== undefined) throw new GossipConfigError([`createMemberlist: ${fault}`]);
   const lookups = memberLookups(given, runtime);
   const options = { ...given, resolveHost: lookups.resolveHost };
-  // Without seeds, the signal still needs the steps below, which close the member.
-  if (join === undefined && signal === undefined) return await open(options);
+  if (join === undefined) {
+    throwIfAborted(signal, 'the start');
+    return await open(options);
+  }
   const { defaultPort, retransmitFactor } = currentConfig(given.config);
   const seeds = new Seeds({ entries: [join ?? []].flat(), defaultPort, runtime, ...lookups });
   return await keepJoined(

@@ -60,6 +60,9 @@ test.for([
   [{ join: 'dns+seed:7946' }, 'the seed "dns+seed:7946" needs the option resolver'],
   [{ join: '10.0.0.1, seed' }, 'the seed "seed" needs the option resolver'],
   [{ join: 'dnssrv+seed', resolveHost: async () => [] }, 'needs the option resolver'],
+  [{ join: '10.0.0.2:99999' }, 'not a port'],
+  [{ join: 'http://10.0.0.2:7946' }, 'it is a URL'],
+  [{ signal: AbortSignal.abort() }, 'the start was aborted'],
   [{ join: () => [] }, 'join is a function'],
   [{ join: [undefined] }, 'addresses such as'],
 ])('%o is refused', async ([options, message]) => {
@@ -67,18 +70,15 @@ test.for([
   await expect(add(cluster, 'a', options)).rejects.toThrow(message);
 });
 
-test.for([['10.0.0.99'], [undefined]])(
-  'an aborted start with the seed %s closes the port',
-  async ([join]) => {
-    await using cluster = new Cluster();
-    const stop = new AbortController();
-    const starting = add(cluster, 'a', { join, signal: stop.signal });
-    stop.abort();
-    await expect(starting).rejects.toMatchObject({ name: 'AbortedError' });
-    const { memberlist } = await add(cluster, 'b', {});
-    await expect(cluster.settled(memberlist.join('10.0.0.1'))).rejects.toThrow('nobody listens');
-  },
-);
+test('a start that is aborted during the first join closes the port', async () => {
+  await using cluster = new Cluster();
+  const stop = new AbortController();
+  const starting = add(cluster, 'a', { join: '10.0.0.99', signal: stop.signal });
+  stop.abort();
+  await expect(starting).rejects.toMatchObject({ name: 'AbortedError' });
+  const { memberlist } = await add(cluster, 'b', {});
+  await expect(cluster.settled(memberlist.join('10.0.0.1'))).rejects.toThrow('nobody listens');
+});
 
 test('a signal that aborts after the start has no effect', async () => {
   await using cluster = new Cluster();

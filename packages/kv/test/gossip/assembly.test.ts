@@ -74,10 +74,14 @@ test.for(['at the start', 'later'])(
 test.for([
   { join: ['seeds'] },
   { join: ['10.0.0.1,dns+seeds:7946'] },
-  { join: ['10.0.0.1'], rejoinSeeds: ['seeds'] },
+  { join: 'seeds' },
   { join: ['dnssrv+seeds'], resolveHost: async () => [] },
 ])('%j needs a resolver', async (options) => {
   await expect(world().start(options)).rejects.toThrow(/seeds.*" needs the option resolver/);
+});
+
+test('a malformed seed is refused', async () => {
+  await expect(world().start({ join: 'http://10.0.0.2' })).rejects.toThrow('it is a URL');
 });
 
 test('dns and resolveHost each replace the resolver, and both together are warned of', async () => {
