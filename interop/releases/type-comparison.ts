@@ -171,12 +171,13 @@ export class TypeComparison {
   }
 
   #overloads(olds: readonly ts.Signature[], nows: readonly ts.Signature[], at: Position): Findings {
+    // For ties: a deprecated signature stands first, and a released one last, which `Parameters<>` reads.
+    const ordered = [...nows.slice(0, 1), ...nows.slice(1).toReversed()];
     return olds
       .filter(({ declaration }) => !isPrivate(declaration))
       .flatMap(
         (old) =>
-          // Of equally good ones the last, which is where a released signature stays for `Parameters<>`.
-          best(nows.toReversed().map((now) => this.#signature(old, now, at))) ??
+          best(ordered.map((now) => this.#signature(old, now, at))) ??
           broken(at, 'no longer callable'),
       );
   }
