@@ -14,8 +14,8 @@ export type Timing =
   | { readonly type: 'at'; readonly atMs: number }
   | { readonly type: 'within'; readonly forMs: number; readonly afterMs: number | 'heal' };
 
-/** Why a sample has nothing to measure although nodes run, as when a ring is empty. */
-export type Lack = (sample: Sample) => string | undefined;
+/** Why a sample has nothing to measure although nodes run. `hasMeasured`: an earlier sample had something. */
+export type Lack = (sample: Sample, hasMeasured?: boolean) => string | undefined;
 
 /** A quantity of samples. All of its values must pass the comparison. */
 export interface SampledQuantity {
@@ -62,8 +62,13 @@ export const THROUGHOUT: Extract<Timing, { type: 'throughout' }> = {
   untilMs: Number.POSITIVE_INFINITY,
 };
 
-const EMPTY_RING = 'the ring had no instance';
-const noInstance: Lack = ({ instancesMax }) => (instancesMax === 0 ? EMPTY_RING : undefined);
+/** A ring that has lost its last instance is a result, as after a forget. One that never had an instance is none. */
+function neverFilled(sizeOf: (sample: Sample) => number | undefined): Lack {
+  return (sample, hasMeasured) =>
+    hasMeasured || sizeOf(sample) ? undefined : 'the ring had no instance';
+}
+
+const noInstance = neverFilled(({ instancesMax }) => instancesMax);
 const noHeartbeat: Lack = ({ hasHeartbeat }) =>
   hasHeartbeat === false ? 'no live node had a heartbeat in a ring' : undefined;
 
@@ -165,8 +170,7 @@ export function ringQuantity(subject: string): SampledQuantity | undefined {
     if (size === undefined) return [Number.NaN];
     return isUnhealthy ? [size.unhealthy] : [size.min, size.max];
   };
-  const lack: Lack = ({ views }) =>
-    isUnhealthy && views?.sizes[ring]?.max === 0 ? EMPTY_RING : undefined;
+  const lack = isUnhealthy ? neverFilled(({ views }) => views?.sizes[ring]?.max) : undefined;
   return { ...sampled('rings', values, END), lack };
 }
 

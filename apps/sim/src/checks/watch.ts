@@ -69,7 +69,10 @@ const RING_DELAY_MS = 60_000;
 const TOO_LATE: Outcome = { held: false, found: 'the run ended before' };
 
 /** Watches an assertion about samples. */
-export function watchSamples(rule: SampleRule): Watch {
+export function watchSamples(given: SampleRule): Watch {
+  let measuredMs = Number.POSITIVE_INFINITY;
+  const lack: Lack = (sample) => given.lack?.(sample, measuredMs < sample.atMs);
+  const rule = { ...given, lack };
   const { timing } = rule;
   const watch = watchTiming(rule);
   const log = new PeriodLog();
@@ -78,6 +81,7 @@ export function watchSamples(rule: SampleRule): Watch {
   return {
     see: (sample, lastFaultChangeMs) => {
       hasRun ||= sample.live > 0;
+      if (lack(sample) === undefined) measuredMs = Math.min(measuredMs, sample.atMs);
       if (sample.atMs >= fromMs && sample.atMs <= untilMs)
         log.see(sample.atMs, failureOf(seen(rule, sample), hasRun));
       return watch.see(sample, lastFaultChangeMs);
@@ -145,14 +149,15 @@ function watchPeriod(
   let hasRun = false;
   let bad: Seen | undefined;
   let extreme: Seen | undefined;
-  /** The first of the blind samples at the end. */
+  /** The first of the blind samples at the end. An empty ring counts only if nothing was measured before. */
   let blind: Seen | undefined;
   return {
     see: (sample) => {
       hasRun ||= sample.live > 0;
       if (bad !== undefined || sample.atMs < fromMs || sample.atMs > untilMs) return false;
       const now = seen(rule, sample);
-      blind = now.blind === undefined ? undefined : (blind ?? now);
+      const spoils = now.isDown || (now.blind !== undefined && extreme === undefined);
+      blind = spoils ? (blind ?? now) : undefined;
       if (failureOf(now, hasRun) !== undefined) bad = now;
       else if (now.blind === undefined && now.rank > (extreme?.rank ?? Number.NEGATIVE_INFINITY)) {
         extreme = now;
