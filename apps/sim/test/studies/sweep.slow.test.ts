@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { Cell } from '../../src/studies/sweep/cell.ts';
+import { speedOf } from '../../src/studies/sweep/columns.ts';
 import { type CellResult, runCells } from '../../src/studies/sweep/node-cell-pool.ts';
 import { bundled } from '../bundle.ts';
 import { mlSim } from '../ml-sim.ts';
@@ -62,8 +63,19 @@ describe('ml-sim sweep', () => {
       /<h\d>(Fastest and c|C)heapest: [^<]*<\/h\d><pre>memberlist.pull_push_interval=30s</,
     );
     expect(page).toMatch(/<td class="best">[\d.]+ k?B\/s</);
-    for (const text of ['including its start', 'timeline.0.link.corrupt'])
+    for (const text of ['including its start', 'a workload', 'timeline.0.link.corrupt'])
       expect(page).toContain(text);
+  });
+
+  test('does not rank by heartbeat ages that differ only by their resolution', () => {
+    const rows = [
+      { settings: ['i=slow'], oldestHeartbeatMs: 5000, convergedMs: 4000, bytesPerNodeS: 100 },
+      { settings: ['i=fast'], oldestHeartbeatMs: 6000, convergedMs: 1000, bytesPerNodeS: 200 },
+    ];
+    expect(speedOf(rows).title).toBe('converged');
+    expect(speedOf([...rows, { ...rows[0], oldestHeartbeatMs: 9000 }]).title).toBe(
+      'oldest heartbeat',
+    );
   });
 
   test('gives the same output twice, and writes the same rows to its files', async () => {

@@ -27,7 +27,7 @@ const P99: Column = {
 const OLDEST: Column = {
   title: 'oldest heartbeat',
   meaning:
-    'the highest age in the whole run, including its start and restarts, when nodes are still joining',
+    'the highest age in the whole run, including its start and restarts, when nodes are still joining. The writes of a workload time gossip more finely',
   value: (row) => row.oldestHeartbeatMs || undefined,
   format: seconds,
 };
@@ -60,7 +60,10 @@ export function columnsOf(rows: readonly SweepRow[]): readonly Column[] {
 
 /** The measured column that says most about the speed of gossip. */
 export function speedOf(rows: readonly SweepRow[]): Column {
-  return [P99, OLDEST].find((column) => columnsOf(rows).includes(column)) ?? CONVERGED;
+  if (columnsOf(rows).includes(P99)) return P99;
+  // Heartbeats have a resolution of one second, so a smaller spread would name the fastest row by chance.
+  const ages = rows.flatMap((row) => OLDEST.value(row) ?? []);
+  return Math.max(...ages) - Math.min(...ages) > 1000 ? OLDEST : CONVERGED;
 }
 
 export function cellText({ value, format }: Column, row: SweepRow): string {
