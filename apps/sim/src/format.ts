@@ -46,3 +46,8 @@ export function abridged(text: string, most = 160): string {
 export function percent(share: number): string {
   return `${Math.ceil(Number((share * 100).toFixed(7)))}%`;
 }
+
+/** Text of a scenario or a program without control characters, whose escape sequences are not for this terminal. */
+export function plain(text: string): string {
+  return text.replace(/\p{Cc}/gu, ' ');
+}

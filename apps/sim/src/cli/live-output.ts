@@ -1,3 +1,4 @@
+import { plain } from '../format.ts';
 import { wallMs } from '../node-wall-clock.ts';
 import type { CommandContext } from './command.ts';
 
@@ -20,7 +21,7 @@ export class LiveOutput implements Disposable {
   /** The text may quote a program, whose escape sequences are not for this terminal. */
   line(text: string): void {
     this.clear();
-    this.#write(`${text.replace(/\p{Cc}/gu, ' ')}\n`);
+    this.#write(`${plain(text)}\n`);
   }
 
   status(text: string): void {

@@ -7,7 +7,7 @@ import { runHtml } from '../report/run-html.ts';
 import { summaryText } from '../report/summary.ts';
 import { builtInNames, scenarioFile } from '../scenario/node-files.ts';
 import type { Progress, RunResult } from '../scenario/result.ts';
-import { runScenario, timelineLines } from '../scenario/run.ts';
+import { runScenario } from '../scenario/run.ts';
 import { inspectScenario, type Scenario, type ScenarioOverrides } from '../scenario/scenario.ts';
 import { softwareLines, softwareOf } from '../scenario/software.ts';
 import { isProgramFile } from '../world/program/modules/node-program.ts';
@@ -85,7 +85,7 @@ export const runCommand: Command = {
     const tookS = (wallMs() - started) / 1000;
     const ratio = result.findings.endMs / 1000 / Math.max(tookS, 0.001);
     context.stderr(`took ${tookS.toFixed(1)}s, ${ratio.toFixed(0)} times real time\n`);
-    const lines = originLines(scenario, given, commit(context.env));
+    const lines = originLines(scenario, given, commit(context.env), result);
     context.stdout(summaryText(result, flags.has('verbose'), { command, lines }));
     if (result.interrupted) return INTERRUPTED;
     return result.passed ? 0 : 1;
@@ -160,7 +160,12 @@ function commandOf(
 }
 
 /** Everything that is needed to repeat the run, and its timeline. */
-function originLines(scenario: Scenario, given: RunArguments, revision: string): readonly string[] {
+function originLines(
+  scenario: Scenario,
+  given: RunArguments,
+  revision: string,
+  { timeline = [] }: RunResult,
+): readonly string[] {
   const { text, name } = scenario;
   const { set = [] } = given.overrides;
   const count = text.nodes.reduce((sum, group) => sum + group.count, 0);
@@ -169,7 +174,7 @@ function originLines(scenario: Scenario, given: RunArguments, revision: string):
     `commit ${revision}`,
     `scenario ${name}: ${text.description}`,
     `options ${text.program === undefined ? `mode=${text.mode}` : `program=${text.program}`} nodes=${count} duration=${text.duration / 1000}s${set.map((each) => ` ${each}`).join('')}`,
-    ...timelineLines(scenario).map((line) => `timeline ${line}`),
+    ...timeline.map((line) => `timeline ${line}`),
     ...softwareLines(softwareOf(text)),
   ];
 }

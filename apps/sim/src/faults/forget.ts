@@ -6,18 +6,20 @@ import { withTombstone } from '../world/product/lifecycler.ts';
 import type { SimCluster } from '../world/servers/cluster.ts';
 import type { SimNode } from '../world/servers/member.ts';
 import { runsProduct } from '../world/servers/world.ts';
-import { SELECT_OTHERS, type Skip } from './fault-warnings.ts';
+import { SELECT_OTHERS, type Warn } from './fault-warnings.ts';
 import { isDraw } from './select.ts';
+
+interface Context {
+  readonly cluster: SimCluster;
+  readonly impossible: (reason: string) => void;
+  readonly warn: Warn;
+}
 
 /** Takes an instance out of the ring on the page of another node, as an operator does. */
 export async function forget(
   instance: SimNode,
   by: string | undefined,
-  {
-    cluster,
-    impossible,
-    skipper,
-  }: { cluster: SimCluster; impossible: (reason: string) => void; skipper: () => Skip },
+  { cluster, impossible, warn }: Context,
 ): Promise<void> {
   const others = cluster.live.filter((node) => {
     return node !== instance && node.spec.cluster === instance.spec.cluster;
@@ -28,7 +30,6 @@ export async function forget(
     impossible(`nobody can forget ${instance.name}: ${reason}`);
     return;
   }
-  const skip = skipper();
   const { name } = instance;
   let hadEntry = false;
   try {
@@ -51,14 +52,14 @@ export async function forget(
     if (!MlError.is(error)) throw error;
     cluster.note(`${page.name} could not forget ${name}: ${error.message}`);
     if (!MlError.is(error, 'ML_RING_UNKNOWN_INSTANCE'))
-      return skip(
-        name,
+      return warn(
         `skipped ${name} (${error.message})`,
         'forget it later, or "by" another node',
+        name,
       );
   }
   if (!hadEntry)
-    skip(name, `skipped ${name} (${page.name} had no ring entry of it)`, SELECT_OTHERS);
+    warn(`skipped ${name} (${page.name} had no ring entry of it)`, SELECT_OTHERS, name);
 }
 
 /** A random selector skips a node that registers in no ring. Other selectors keep such a node, which may have left an entry under an earlier configuration. */

@@ -1,6 +1,6 @@
 import { type Durations, durationsOf, noneFinished } from '../checks/figures.ts';
 import { type Periods, periodLines } from '../checks/periods.ts';
-import { seconds } from '../format.ts';
+import { plain, seconds } from '../format.ts';
 import { retryLine } from '../scenario/remedies.ts';
 import type { RunResult } from '../scenario/result.ts';
 import { gapLines, isProduct } from '../scenario/software.ts';
@@ -25,9 +25,8 @@ export function summaryText(result: RunResult, isVerbose = false, origin?: Origi
       : `${result.program.logs.length + result.program.droppedLogs} lines of output`;
   const lines = [
     ...answerLines(result, origin?.command),
-    // Warnings quote the program, whose escape sequences are not for this terminal.
-    ...runWarnings(result).map((text) => `WARN   ${text.replace(/\p{Cc}/gu, ' ')}`),
-    ...(origin === undefined ? [] : ['', ...origin.lines]),
+    ...runWarnings(result).map((text) => `WARN   ${plain(text)}`),
+    ...(origin === undefined ? [] : ['', ...origin.lines.map(plain)]),
     `virtual time ${seconds(findings.endMs)}, ${events}, ${nodes.length} nodes (${last?.live ?? 0} live at the end)`,
     ...(result.program === undefined ? [totalsLine(findings.totals)] : []),
     ...distributionLine('propagation to one node', durationsOf(findings, 'propagation')),

@@ -3,10 +3,12 @@
 import { withoutUndefined } from '@ml/runtime';
 import { forServers } from '../faults/aliases.ts';
 import { verbOf } from '../faults/describe.ts';
+import { describedAsHit, type FaultWarnings } from '../faults/fault-warnings.ts';
 import type { LinkText } from '../faults/link-text.ts';
 import { isDraw, isName } from '../faults/select.ts';
 import { lastMs, type TimelineEntry } from '../faults/timeline.ts';
-import { isLasting, selectorsOf, traitsOf } from '../faults/verbs.ts';
+import { isLasting, someDo, textsOf, traitsOf } from '../faults/verbs.ts';
+import { seconds } from '../format.ts';
 import type { Problem } from './problem.ts';
 import type { ScenarioText } from './schema.ts';
 
@@ -41,13 +43,22 @@ export function uninjected(scenario: ScenarioText): readonly Problem[] {
   ];
 }
 
-/** The warnings of a run's report: those parts, then what was `found` during the run. */
-export function reportWarnings(
+/** For a run's result: the warnings about those parts and about what was `found` during the run, and the rest of the timeline. */
+export function injectionReport(
   scenario: ScenarioText,
-  found: readonly string[],
-): readonly string[] {
+  found: FaultWarnings,
+): { readonly warnings: readonly string[]; readonly timeline: readonly string[] } {
   const known = uninjected(scenario).map(({ path, message }) => `${path.join('.')}: ${message}`);
-  return [...known, ...found];
+  const timeline = scenario.timeline.flatMap((written, index) => {
+    const entry = asInjected(written, scenario);
+    const label = entry && describedAsHit(entry, found.skippedBy(index));
+    if (entry === undefined || label === undefined) return [];
+    const { at, every = 0, times = 1 } = entry;
+    const lasting = entry.for === undefined ? '' : ` for ${seconds(entry.for)}`;
+    const repeats = times === 1 ? '' : `, ${times} times, every ${seconds(every)}`;
+    return [`${seconds(at)} ${label}${lasting}${repeats}`];
+  });
+  return { warnings: [...known, ...found.lines], timeline };
 }
 
 /** An entry without those parts, for reports. Undefined if nothing is left of it. */
@@ -56,12 +67,7 @@ export function asInjected(
   scenario: ScenarioText,
 ): TimelineEntry | undefined {
   const { every: _every, times: _times, ...once } = entry;
-  const texts = selectorsOf(entry).map(({ text }) => text);
-  // A repetition can reach a process that another entry has started meanwhile. Faults of named machines have it already.
-  const isFixed = entry.pause === undefined && areNames(texts);
-  const isOnce =
-    repeatsWithoutEnd(entry, scenario) && (isFixed || othersUpTo(entry, scenario).every(isLasting));
-  const kept: TimelineEntry = isOnce ? once : entry;
+  const kept: TimelineEntry = repeatsWithoutEnd(entry, scenario) ? once : entry;
   if (!usesTcp(scenario)) return kept;
   const { block, ...rest } = forServers(kept);
   if (block !== undefined) return { ...rest, break_link: block };
@@ -80,25 +86,24 @@ function repeatsWithoutEnd(entry: TimelineEntry, scenario: ScenarioText): boolea
   if ((entry.times ?? 1) === 1 || entry.for !== undefined || !isLasting(entry)) return false;
   // The steps of a program's clock add up.
   if (entry.clock_skew && scenario.program !== undefined) return false;
-  if (selectorsOf(entry).some(({ text }) => isDraw(text))) return false;
-  return !othersUpTo(entry, scenario).some((other) => canEnd(other, entry));
+  if (textsOf(entry).some(isDraw)) return false;
+  const others = scenario.timeline.filter(
+    (one) => one !== entry && !one.note && one.at <= lastMs(entry),
+  );
+  // The network faults of servers cover new nodes by themselves. Other faults reach them by a repetition.
+  const coversNewNodes = scenario.program === undefined && someDo([entry], 'splits');
+  if (!coversNewNodes && !textsOf(entry).every(isName) && someDo(others, 'starts')) return false;
+  return !others.some((other) => canEnd(other, entry));
 }
 
 function canEnd(other: TimelineEntry, entry: TimelineEntry): boolean {
   const traits = traitsOf(forServers(entry));
-  if (traits.lasts === 'pause') return (other.resume ?? other.kill ?? other.restart) !== undefined;
+  if (traits.lasts === 'pause') return !isLasting(other);
   // Of two settings or DNS faults of a node the later one wins, so two entries can take turns.
   if (traits.lasts !== 'setting' && !traits.does?.includes('dns')) return false;
-  const [own = [], its = []] = [entry, other].map((one) =>
-    selectorsOf(one).map(({ text }) => text),
-  );
+  const [own, its] = [textsOf(entry), textsOf(other)];
   const areApart = areNames(own) && areNames(its) && !own.some((name) => its.includes(name));
   return traitsOf(forServers(other)) === traits && lastMs(other) > entry.at && !areApart;
-}
-
-/** The other faults that begin before the last repetition of an entry. */
-function othersUpTo(entry: TimelineEntry, { timeline }: ScenarioText): readonly TimelineEntry[] {
-  return timeline.filter((one) => one !== entry && !one.note && one.at <= lastMs(entry));
 }
 
 function areNames(texts: readonly string[]): boolean {

@@ -75,6 +75,8 @@ export interface RunResult {
   readonly undecided?: readonly string[];
   /** What was not injected as written, and what to write instead. It does not change {@link passed}. */
   readonly warnings?: readonly string[];
+  /** The timeline as it was injected, one line for each entry. */
+  readonly timeline?: readonly string[];
   /** When writes and queries failed, whatever the scenario asserts. Absent if the nodes have no rings. */
   readonly outages?: Outages;
   readonly findings: Omit<Findings, 'samples'>;

@@ -5,15 +5,13 @@ import { Observer } from '../checks/observer.ts';
 import { OutageLog } from '../checks/outages.ts';
 import { needsViews } from '../checks/quantities.ts';
 import { Requests } from '../checks/requests.ts';
-import { described } from '../faults/describe.ts';
 import type { Faults } from '../faults/faults.ts';
-import { seconds } from '../format.ts';
 import type { SimCluster } from '../world/servers/cluster.ts';
 import type { SimEvent } from '../world/servers/events.ts';
 import type { SimNode } from '../world/servers/member.ts';
 import { Checker } from './checker.ts';
 import { ScenarioCluster } from './cluster.ts';
-import { asInjected, reportWarnings } from './injection.ts';
+import { asInjected, injectionReport } from './injection.ts';
 import { canOmitTokens } from './product/spare-tokens.ts';
 import { runProgramScenario } from './program/run.ts';
 import { Remedies } from './remedies.ts';
@@ -198,7 +196,7 @@ class ScenarioRun implements AsyncDisposable {
       interrupted,
       verdicts,
       undecided: interrupted ? [] : undecidedOf(verdicts, this.#faults.unfinished),
-      warnings: reportWarnings(text, this.#faults.warnings),
+      ...injectionReport(text, this.#faults.warnings),
       ...(this.#requests && { outages: this.#outages.result() }),
       findings: rest,
       samples: this.#checker.withViolations(samples),
@@ -264,15 +262,4 @@ function nodeResult({ name, state, spec, lives, memberlist, traffic }: SimNode):
     members: memberlist?.memberCount ?? 0,
     traffic: { ...traffic },
   };
-}
-
-/** The timeline of a scenario, one line for each entry that can be injected. */
-export function timelineLines({ text }: Scenario): readonly string[] {
-  const entries = text.timeline.flatMap((entry) => asInjected(entry, text) ?? []);
-  return entries.map((entry) => {
-    const { at, every = 0, times = 1 } = entry;
-    const lasting = entry.for === undefined ? '' : ` for ${seconds(entry.for)}`;
-    const repeats = times === 1 ? '' : `, ${times} times, every ${seconds(every)}`;
-    return `${seconds(at)} ${described(entry)}${lasting}${repeats}`;
-  });
 }

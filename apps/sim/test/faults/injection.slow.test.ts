@@ -3,7 +3,6 @@ import { readScenario, runScenario } from '../../src/index.ts';
 import { runJson } from '../../src/report/json.ts';
 import { runHtml } from '../../src/report/run-html.ts';
 import { summaryText } from '../../src/report/summary.ts';
-import { timelineLines } from '../../src/scenario/run.ts';
 
 const MEMBERS = 'mode: membership, nodes: [{ count: 4, zones: [a, b] }]';
 const SERVERS = 'nodes: 3, config: { ring: { num_tokens: 4 } }';
@@ -116,11 +115,19 @@ describe('what cannot be injected warns, and is not listed', () => {
       'no ring entry',
       ['kill node-1', 'forget instances node-1'],
     ],
-    [PRODUCT, 'forget: q', 'no ring entry', []],
+    [PRODUCT, 'forget: { instances: q, by: i-0 }', 'no ring entry', []],
+    [PRODUCT, 'forget: component querier', 'no ring entry', []],
+    [
+      MEMBERS,
+      'every: 2s, times: 3, partition: [zone a, rest] }, { at: 11s, scale: { add: 1 }',
+      'add "for"',
+      ['partition zone a | rest', 'scale add 1'],
+    ],
     [PRODUCT, 'forget: [q, i-1]', 'skipped q', ['forget instances i-1']],
   ])('%s: %s', async (world, entry, warning, labels) => {
     const result = await run(world, `{ at: 10s, ${entry} }`);
     expect(result).toMatchObject({ warnings: [expect.stringContaining(warning)], labels });
+    expect(result.timeline).toHaveLength(labels.length);
   });
 
   test.each([
@@ -136,6 +143,7 @@ describe('what cannot be injected warns, and is not listed', () => {
       expect.stringMatching(/^timeline\.1 \(10s .*skipped (node-1|all)/),
     ]);
     expect(result.labels?.slice(1)).toEqual(labels);
+    expect(result.timeline?.slice(1)).toEqual(labels.map((text) => expect.stringContaining(text)));
     expect(result.faults?.slice(1).flatMap(({ nodes }) => nodes)).not.toContain('node-1');
   });
 
@@ -159,7 +167,7 @@ describe('what cannot be injected warns, and is not listed', () => {
     expect(result.passed).toBe(true);
     for (const report of [summaryText, runJson, runHtml])
       expect(report(result)).toContain('timeline.0.link.corrupt: not injected');
-    expect(timelineLines(read(SERVERS, entry))).toEqual([]);
+    expect(result.timeline).toEqual([]);
   });
 });
 
@@ -171,16 +179,23 @@ test.each([
   '{ at: 5s, clock_skew: { nodes: node-0, by: 1s } }, { at: 6s, clock_skew: { nodes: node-0, by: 0s } }, { at: 7s, clock_skew: { nodes: node-0, by: 2s } }',
   '{ at: 5s, kill: node-0, for: 9s }, { at: 6s, partition: [[node-0, node-1], rest] }',
   '{ at: 5s, kill: node-0 }, { at: 6s, kill: [node-*] }',
+  '{ at: 5s, every: 4s, times: 2, slow_cpu: { nodes: all, turn: 1ms } }, { at: 6s, scale: { add: 1 } }',
 ])('[%s] is injected as written', async (entries) => {
   expect((await run(MEMBERS, entries)).warnings).toEqual([]);
 });
 
-test('the printed timeline has the mode and the repetitions', () => {
+test('the printed timeline has the mode and the repetitions', async () => {
   const entry =
     '{ at: 5s, for: 1s, every: 7s, times: 3, mode: one-way, break_link: { from: node-0, to: node-1 } }';
-  expect(timelineLines(read(MEMBERS, entry))).toEqual([
+  expect((await run(MEMBERS, entry)).timeline).toEqual([
     '5s break_link from node-0, to node-1 (one-way) for 1s, 3 times, every 7s',
   ]);
+});
+
+test('the text report prints no control character of the timeline', async () => {
+  const result = await run(MEMBERS, '{ at: 5s, note: "a\\e[2Jb" }');
+  const origin = { command: '', lines: result.timeline ?? [] };
+  expect(summaryText(result, false, origin)).toContain('note: a [2Jb');
 });
 
 test('a selector stands for a block with only nodes, and errors in a block keep their place', () => {
@@ -218,6 +233,14 @@ describe('an empty ring', () => {
     expect(verdicts).toMatchObject([
       { held: false, found: expect.stringMatching(/no instance|no live node/) },
     ]);
+  });
+
+  test('is a result once its last instance is gone, but has no heartbeat age then', async () => {
+    const world = `product: pyroscope, nodes: [{ component: distributor }, { name: i, component: ingester }],
+      assert: [instances == 0, unhealthy instances == 0, unhealthy instances in ingester == 0 within 5s after heal,
+        lookups agree, oldest heartbeat age < 20s, oldest heartbeat age < 20s after 20s]`;
+    const { verdicts } = await run(world, '{ at: 10s, kill: i }, { at: 15s, forget: i }');
+    expect(verdicts.map(({ held }) => held)).toEqual([true, true, true, true, true, false]);
   });
 
   test('fails nothing while it fills', async () => {

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
+import { described } from '../../src/faults/describe.ts';
 import { readScenario } from '../../src/index.ts';
-import { timelineLines } from '../../src/scenario/run.ts';
 import { scenarioJsonSchema } from '../../src/scenario/schema.ts';
 import { cellsOf, complaint, judge, scenarioPath, yamlOf } from './matrix.ts';
 import { EXAMPLES, SETTINGS } from './matrix-cells.ts';
@@ -39,7 +39,9 @@ describe.each(Object.entries(verbs))('%s', (verb, schema) => {
       const timeline = [{ at: '1s', [verb]: { ...EXAMPLES[verb].base, [key]: value } }];
       const lines = ['sidecars', 'program'].flatMap((world) => {
         try {
-          return timelineLines(readScenario(path, yamlOf(world, timeline)));
+          return readScenario(path, yamlOf(world, timeline)).text.timeline.map((one) =>
+            described(one),
+          );
         } catch (_refused) {
           return [];
         }

@@ -2,7 +2,6 @@ import { dirname, join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { readScenario, runScenario } from '../../src/index.ts';
 import { simulate } from '../../src/test/index.ts';
-import { Simulation } from '../../src/world/program/simulation.ts';
 import { program, programFiles, SERVICE } from '../program/program.ts';
 
 async function run(source: string, entries: string, more = 'duration: 20s') {
@@ -55,9 +54,19 @@ test.each([
   ['{ at: 0s, break_dns: down }', 'no DNS name'],
   ['{ at: 2s, kill: node-1, for: 3s }, { at: 4s, for: 2s, overload: node-1 }', undefined],
   ['{ at: 2s, every: 2s, times: 3, clock_skew: { nodes: all, by: 1s } }', undefined],
+  ['{ at: 2s, every: 9s, times: 2, overload: all }, { at: 3s, scale: { add: 1 } }', undefined],
 ])('[%s] warns of: %s', async (entries, warning) => {
   const { warnings } = await run('', entries);
   expect(warnings).toEqual(warning ? [expect.stringContaining(warning)] : []);
+});
+
+test('the printed timeline leaves out a name that no repetition has hit', async () => {
+  const { timeline } = await run(
+    '',
+    `{ at: 2s, replace_machine: node-1 }, { at: 3s, kill: node-0, for: 7s }, { at: 8s, silence_connections: all },
+      { at: 9s, for: 1s, every: 5s, times: 2, kill: [node-0, node-1, node-2] }`,
+  );
+  expect(timeline?.slice(2)).toEqual(['9s kill node-0, node-2 for 1s, 2 times, every 5s']);
 });
 
 test('a one-way break from the rest covers a new replica, and spares the links inside the group', async () => {
@@ -119,24 +128,5 @@ describe('a test', () => {
       expect.stringContaining('restart() ignores argument 2'),
       expect.stringContaining('partition() ignores argument 3'),
     ]);
-  });
-
-  test('is warned so by each method without a default parameter, which node-warnings.ts must list', async () => {
-    const [sim, warned] = [await simulate({ program: program('') }), warnings()];
-    const INTERNAL = [
-      'constructor',
-      'whileTimePasses',
-      'pauseUntilHealed',
-      'breakLinkFromRest',
-      'restart',
-    ];
-    const methods = Object.entries(Object.getOwnPropertyDescriptors(Simulation.prototype)).filter(
-      ([name, { value }]) => value && !INTERNAL.includes(name) && !/^[^)]*=/.test(`${value}`),
-    );
-    for (const [name, { value }] of methods)
-      await (async () => sim[name](...Array(value.length), 'more'))().catch(() => {});
-    expect((await warned()).map((text) => text.split('(')[0])).toEqual(
-      methods.map(([name]) => name),
-    );
   });
 });

@@ -2,7 +2,7 @@ import { ConfigError } from '@ml/config';
 import { errorMessage, isRecord, MlError } from '@ml/runtime';
 import { PRODUCT_NAMES, PRODUCTS } from '@ml/server/internal';
 import { ringNamedBy } from '../../checks/quantities.ts';
-import { selectorsOf, settingsOf } from '../../faults/verbs.ts';
+import { settingsOf, textsOf } from '../../faults/verbs.ts';
 import { componentNames } from '../../world/product/setup.ts';
 import { overlaid } from '../../world/servers/config.ts';
 import { groupsSelected } from '../check-names.ts';
@@ -267,7 +267,7 @@ function changesOf({
 }: ScenarioText): readonly (Omit<Layer, 'users'> & { readonly nodes: readonly string[] })[] {
   return timeline.flatMap((entry, index) => {
     const { path = [], block } = settingsOf(entry) ?? {};
-    const texts = selectorsOf(entry).map(({ text }) => text);
+    const texts = textsOf(entry);
     const nodes = texts.length > 0 ? texts : ['all'];
     return block === undefined ? [] : [{ path: ['timeline', index, ...path], block, nodes }];
   });

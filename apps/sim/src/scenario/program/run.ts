@@ -10,7 +10,7 @@ import { prepareSimulation } from '../../world/program/simulate.ts';
 import type { Simulation } from '../../world/program/simulation.ts';
 import { noTraffic } from '../../world/servers/traced-transport.ts';
 import { Checker } from '../checker.ts';
-import { asInjected, reportWarnings } from '../injection.ts';
+import { asInjected, injectionReport } from '../injection.ts';
 import { pathFrom } from '../node-files.ts';
 import type { NodeResult, RunResult, RunScenarioOptions } from '../result.ts';
 import type { Scenario } from '../scenario.ts';
@@ -93,7 +93,7 @@ export async function runProgramScenario(
       crash !== undefined || interrupted
         ? undecidedOf([], [], record)
         : undecidedOf(verdicts, timeline.unfinished, record),
-    warnings: reportWarnings(text, timeline.finish()),
+    ...injectionReport(text, timeline.finish()),
     findings,
     samples: checker.withViolations(samples),
     faults: timeline.notes,

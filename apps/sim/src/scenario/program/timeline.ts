@@ -74,9 +74,9 @@ export class ProgramTimeline {
   }
 
   /** What was not injected as written. Call it when the run is over. */
-  finish(): readonly string[] {
+  finish(): FaultWarnings {
     this.#steps.finish();
-    return this.#warnings.lines;
+    return this.#warnings;
   }
 
   /** Begins the lasting faults of 0s. Call it before time passes, or the first replica's top level escapes them. */
@@ -103,10 +103,8 @@ export class ProgramTimeline {
     const track = (work: () => unknown): void =>
       void this.#track(entry, entryName(index, fromMs, entry), work);
     track(() => {
-      const { work, undo, lasts, isOver } = this.#steps.begin(
-        entry,
-        this.#warnings.about(index, fromMs, entry),
-      );
+      const { warn } = this.#warnings.about(index, fromMs, entry);
+      const { work, undo, lasts, isOver } = this.#steps.begin(entry, warn);
       const lastingMs = entry.for ?? (entry.restart && 0);
       const inForce = { entry, isOver };
       if (lasts === true || lastingMs !== undefined) this.#open.add(inForce);

@@ -1,4 +1,5 @@
 import { FILE_VERSIONS } from '../../file-version.ts';
+import { plain } from '../../format.ts';
 import { scatterSvg } from '../../report/chart.ts';
 import { escapeHtml } from '../../report/escape.ts';
 import type { Table } from '../../report/model.ts';
@@ -203,5 +204,5 @@ function warningLines({ rows }: SweepReport): readonly string[] {
       .filter((text) => !common.includes(text))
       .map((text) => `${settings.join(' ')}: ${text}`),
   );
-  return [...common, ...particular].map((text) => text.replace(/\p{Cc}/gu, ' '));
+  return [...common, ...particular].map(plain);
 }

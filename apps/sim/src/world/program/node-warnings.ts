@@ -2,11 +2,8 @@
 
 import { emitWarning } from 'node:process';
 
-/** The methods whose last parameter has no default. `Function.length` does not count one that has. */
-const WITHOUT_DEFAULT = new Set([
-  ...['kill', 'start', 'restart', 'pause', 'blockEventLoop', 'clockSkew', 'stepClock'],
-  ...['breakDns', 'heal', 'advance', 'every', 'replica', 'onLog', 'record'],
-]);
+/** Matches the source of a method whose last parameter has a default. `Function.length` does not count that one. */
+const HAS_DEFAULT = /^[^)]*=/;
 
 const warned = new Set<string>();
 
@@ -25,7 +22,7 @@ export function warnOfExtraArguments(sim: object): void {
   const members = Object.getOwnPropertyDescriptors(Object.getPrototypeOf(sim));
   for (const [name, { value: method }] of Object.entries(members)) {
     if (typeof method !== 'function' || name === 'constructor') continue;
-    const most = method.length + (WITHOUT_DEFAULT.has(name) ? 0 : 1);
+    const most = method.length + (HAS_DEFAULT.test(String(method)) ? 1 : 0);
     const advice = 'remove it, or make one call for each replica';
     const value = (...args: readonly unknown[]): unknown => {
       const extra = args.findIndex((arg, index) => index >= most && arg !== undefined);
