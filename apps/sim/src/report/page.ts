@@ -21,6 +21,11 @@ ${parts.join('\n')}
 `;
 }
 
+/** An element with this text, and perhaps a class. */
+export function tagged(tag: string, text: string, name = ''): string {
+  return `<${tag}${name && ` class="${name}"`}>${escapeHtml(text)}</${tag}>`;
+}
+
 /** A card with a table. */
 export function tableHtml({
   title,
@@ -28,14 +33,12 @@ export function tableHtml({
   classOf,
   notes = [],
 }: Table): string {
-  const cell = (text: string, tag: string, name?: string): string =>
-    `<${tag}${name ? ` class="${name}"` : ''}>${escapeHtml(text)}</${tag}>`;
   const rows = [
-    head.map((text) => cell(text, 'th')),
+    head.map((text) => tagged('th', text)),
     ...body.map((texts, row) =>
-      texts.map((text, column) => cell(text, 'td', classOf?.(row, column))),
+      texts.map((text, column) => tagged('td', text, classOf?.(row, column))),
     ),
   ].map((cells) => `<tr>${cells.join('')}</tr>`);
   const name = escapeHtml(title);
-  return `<section class="card"><h2>${name}</h2><div class="scroll" tabindex="0" role="region" aria-label="${name}"><table>${rows.join('')}</table></div>${notes.map((text) => cell(text, 'p', 'note')).join('')}</section>`;
+  return `<section class="card"><h2>${name}</h2><div class="scroll" tabindex="0" role="region" aria-label="${name}"><table>${rows.join('')}</table></div>${notes.map((text) => tagged('p', text, 'note')).join('')}</section>`;
 }

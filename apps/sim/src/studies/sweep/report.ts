@@ -1,9 +1,8 @@
 import { FILE_VERSIONS } from '../../file-version.ts';
 import { plain } from '../../format.ts';
 import { scatterSvg } from '../../report/chart.ts';
-import { escapeHtml } from '../../report/escape.ts';
 import type { Table } from '../../report/model.ts';
-import { pageHtml, tableHtml } from '../../report/page.ts';
+import { pageHtml, tableHtml, tagged } from '../../report/page.ts';
 import { textTable } from '../../report/table.ts';
 import { bestRows, type Column, cellText, columnsOf, speedOf, TRAFFIC } from './columns.ts';
 import type { SweepRow } from './rows.ts';
@@ -89,8 +88,6 @@ export function sweepHtml(report: SweepReport): string {
     yLabel: `${speed.title} in ms`,
     points,
   };
-  const tagged = (tag: string, text: string, name = ''): string =>
-    `<${tag}${name && ` class="${name}"`}>${escapeHtml(text)}</${tag}>`;
   const list = (items: readonly string[], name: string): readonly string[] =>
     items.length === 0
       ? []
