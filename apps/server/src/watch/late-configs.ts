@@ -42,7 +42,9 @@ export async function readLateConfigs(urls: ProductUrls, node: RunningNode): Pro
   const asking = urls.requests.map(async (request, at) => {
     const failure = fetched[at] ?? '';
     const log = runtime.log.child({ url: redacted(request.url) });
-    for (let told = errorMessage(failure); typeof fetched[at] !== 'string'; ) {
+    // One fault can alternate between causes, such as a close and a reset.
+    const told = new Set([errorMessage(failure)]);
+    while (typeof fetched[at] !== 'string') {
       await sleep(runtime, RETRY_MS, { signal });
       try {
         const text = await urls.fetch(request);
@@ -57,8 +59,8 @@ export async function readLateConfigs(urls: ProductUrls, node: RunningNode): Pro
         const flags = changed.filter((flag) => !NEEDS_NO_RESTART.test(flag)).join(', ');
         if (flags !== '') log.warn({ flags }, 'changed options need a restart');
       } catch (err) {
-        if (errorMessage(err) !== told) log.warn({ err }, 'a URL of -product.config is skipped');
-        told = errorMessage(err);
+        if (!told.has(errorMessage(err))) log.warn({ err }, 'a URL of -product.config is skipped');
+        told.add(errorMessage(err));
       }
     }
   });

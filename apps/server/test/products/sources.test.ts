@@ -1,7 +1,10 @@
+import { recordingLogger } from '@ml/runtime';
+import { VirtualRuntime } from '@ml/runtime/virtual';
 import { expect, test } from 'vitest';
 import { productRequestsOf, readConfig, readFlags } from '../../src/cli/read-config.ts';
 import { ConfigFileError, type Fetched } from '../../src/config/config-source.ts';
 import { componentsOfPod } from '../../src/products/components.ts';
+import { readLateConfigs } from '../../src/watch/late-configs.ts';
 import { runningConfig } from '../support/helm.ts';
 
 const read = (...answers: Fetched[]) =>
@@ -83,4 +86,19 @@ test.each([
   expect(read(down, runningConfig('querier')).skipped.unread).toEqual([
     `cannot read -product.config "http://c0": fetch failed: ${text}. A running node keeps asking`,
   ]);
+});
+
+test('a URL whose failures alternate logs each cause once', async () => {
+  const log = recordingLogger();
+  const runtime = new VirtualRuntime({ seed: 1, log });
+  const causes = ['closed', 'reset'].map((cause) => new Error(cause));
+  let asked = 0;
+  const fetch = () => Promise.reject(causes[++asked % 2]);
+  void readLateConfigs(
+    { requests: [{ url: 'http://c0' }], fetched: [causes[0]], fetch },
+    { watch: { cluster: { kv: { runtime } } } },
+  );
+  await runtime.runFor(65_000);
+  expect(asked).toBe(6);
+  expect(log.lines.map(({ fields }) => fields.err.message)).toEqual(['reset']);
 });
