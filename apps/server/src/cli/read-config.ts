@@ -142,12 +142,11 @@ export function readConfig(
     flags.texts.has(flag) || (yamlPath !== undefined && own.below({ yaml: yamlPath }).size > 0);
   const explicit = options.filter(isSet).map(({ flag }) => flag);
 
-  // Products have some of our flags, such as -ring.prefix. In an observer's own file, their keys mean the same.
-  const isObserversFile = file !== undefined && !shared && written.ring.mode === 'observer';
-  const productFlags = new Map([
-    ...(isObserversFile ? changedTexts(written) : []),
-    ...flags.foreign,
-  ]);
+  // Products have some of our flags, such as -ring.prefix. Their keys stand for those flags only in an observer's printed file, or
+  // an older file would move the product's rings. Its mark is the key values.file_path, which 0.9.0 refused in an observer.
+  const wasPrinted =
+    !shared && written.ring.mode === 'observer' && own.below({ yaml: 'values.file_path' }).size > 0;
+  const productFlags = new Map([...(wasPrinted ? changedTexts(written) : []), ...flags.foreign]);
   for (const [flag, texts] of flags.texts) productFlags.set(flag, texts.join());
   const texts = new Map(flags.texts);
   let product: Product | undefined;

@@ -70,6 +70,19 @@ test.each([
   expect(printed(again, answer)).toBe(yaml);
 });
 
+test.each([
+  ['ring: { mode: observer, prefix: app/, key: workers }', PYROSCOPE],
+  ['ring: { mode: observer, heartbeat_timeout: 3m }', PYROSCOPE],
+  [
+    'ring: { mode: observer }\nmemberlist: { join_members: [a] }',
+    `schema_config: {}\ningester: { lifecycler: { ${RING} } }`,
+  ],
+])("a file that was not printed leaves the product's rings as they are: %j", (yaml, answer) => {
+  expect(setUpOf(read(`${OF_URL} -config.file=${fileOf(yaml)}`, answer)).rings).toEqual(
+    setUpOf(read(OF_URL, answer)).rings,
+  );
+});
+
 test('an observer prints what was set or inherited, and a member prints every key', () => {
   const { ring, memberlist } = parse(printed(`${OF_URL} -ring.heartbeat-timeout=1m`));
   expect(ring).toEqual({ mode: 'observer', heartbeat_timeout: '1m0s' });
