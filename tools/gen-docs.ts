@@ -45,8 +45,8 @@ Every option of \`ml-server\` is a flag and, unless the table says otherwise, a 
 \`-config.file\` names. Flags win over the file, the file over defaults. A repeated flag of a list adds to the list
 of the file. Durations are written as in Go: \`200ms\`, \`1m30s\`. Unknown flags and keys are errors.
 
-Where the default is \`not set\`, writing any value changes the behaviour beside a Grafana product. An explicit \`-ring.mode\` wins over an
-implied one.
+Beside a Grafana product, writing out a default marked \`not set\` overrides an inherited value or pins a port. \`-ring.key\` and the marked
+\`-ring.*\` options that inherit nothing imply \`-ring.mode=member\`.
 
 \`/config\` on a running node shows what it runs with, and \`/config?mode=diff\` only what differs from the defaults.
 

@@ -14,37 +14,37 @@ export const OF_PRODUCTS: RegExp = /^ring\.(prefix|heartbeat-timeout|partition-r
 /** What not setting an option means, by the first pattern that matches its flag. `DEFAULT` stands for its default. */
 const MEANINGS: readonly (readonly [RegExp, string | undefined])[] = [
   [/^ring\.(partition-rings|observe)$/, undefined],
-  [/^ring\.mode$/, 'observer beside a product, else DEFAULT'],
-  [/^ring\.key$/, "DEFAULT, or the product's main ring. If set, implies -ring.mode=member"],
+  [/^ring\.mode$/, 'DEFAULT, or beside a product observer unless a flag implies member'],
+  [/^ring\.key$/, "DEFAULT, or the product's main ring"],
   [/^memberlist\.join$/, "the product's, else the hosts of its URLs"],
-  [OF_OBSERVERS, "the product's or the observed instances', else DEFAULT"],
+  [OF_OBSERVERS, "the observed ring's, else DEFAULT"],
   [INHERITED, "the product's, else DEFAULT"],
   [INHERITED_DURATIONS, "the product's, else DEFAULT"],
-  [/^ring\./, 'DEFAULT. If set, implies -ring.mode=member'],
+  [/^ring\./, 'DEFAULT'],
   [
     /^(server\.http-listen|memberlist\.bind)-port$/,
     "DEFAULT, or in a product's observer the next free port",
   ],
-  [/^memberlist\.advertise-port$/, 'DEFAULT. If set, -memberlist.bind-port never moves'],
+  [/^memberlist\.advertise-port$/, 'DEFAULT, and -memberlist.bind-port may move'],
 ];
 
 /** Undefined: leaving the option out is the same as writing its default. */
 export function unsetMeaning(
   option: Readonly<Record<'flag' | 'default', string>>,
 ): string | undefined {
-  // Markdown would take `<hostname>` for a tag.
-  const text = option.default.replace(/[<>[\]]/g, '') || 'empty';
-  return MEANINGS.find(([flags]) => flags.test(option.flag))?.[1]?.replace('DEFAULT', text);
+  const meaning = MEANINGS.find(([flags]) => flags.test(option.flag))?.[1];
+  return ['', '[]'].includes(option.default)
+    ? meaning?.replace(', else DEFAULT', '').replace('DEFAULT', 'empty')
+    : meaning?.replace('DEFAULT', option.default);
 }
 
-/** A section for help and reference, in which such options have the default "not set" and say what that means. */
+/** A section for help and reference, in which the default of such an option is "not set" and its meaning. */
 export function withUnsetMeanings(section: Section): Section {
   const entries = Object.entries(section).map(([key, entry]) => {
     if (entry.kind === 'mount')
       return [key, { ...entry, section: withUnsetMeanings(entry.section) }];
     const [meaning] = describeOptions({ entry }).map(unsetMeaning);
-    const help = `${entry.help} Not set: ${meaning}.`;
-    return [key, meaning === undefined ? entry : { ...entry, defaultText: 'not set', help }];
+    return [key, meaning === undefined ? entry : { ...entry, defaultText: `not set: ${meaning}` }];
   });
   return Object.fromEntries(entries);
 }

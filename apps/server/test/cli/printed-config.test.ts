@@ -134,8 +134,6 @@ describe('the default "not set"', () => {
   );
 
   test('is explained in the help', () => {
-    expect(read('-help-all').text).toContain(
-      'Not set: 128. If set, implies -ring.mode=member. (default not set)',
-    );
+    expect(read('-help-all').text).toContain('more evenly. (default not set: 128)');
   });
 });
