@@ -4,41 +4,66 @@ import { packageVersion } from '../node-version.ts';
 import type { Command, CommandContext } from './command.ts';
 import { commandHelp, helpText } from './help.ts';
 
-/** The entries of `COMMANDS` by name, so that a command loads only its own code. */
-const LOADERS = new Map<string, () => Promise<Command>>([
-  ['list', async () => (await import('./list.ts')).listCommand],
-  ['init', async () => (await import('./init.ts')).initCommand],
-  ['run', async () => (await import('./run.ts')).runCommand],
-  ['check', async () => (await import('./check.ts')).checkCommand],
-  ['sweep', async () => (await import('./sweep.ts')).sweepCommand],
-  ['advise', async () => (await import('./advise.ts')).adviseCommand],
-  ['schema', async () => (await import('./schema.ts')).schemaCommand],
-  ['swarm', async () => (await import('./swarm.ts')).swarmCommand],
-  ['replay', async () => (await import('./replay.ts')).replayCommand],
-  ['shrink', async () => (await import('./shrink.ts')).shrinkCommand],
-  ['theory', async () => (await import('./theory.ts')).theoryCommand],
-  ['lifeguard', async () => (await import('./lifeguard.ts')).lifeguardCommand],
-  ['tuning', async () => (await import('./tuning.ts')).tuningCommand],
-  ['docs', async () => (await import('./docs.ts')).docsCommand],
-]);
+type LazyCommand = Command & { load(): Promise<Command> };
+
+/** Stands in for the commands that the help lists, so that each loads only its own code, and the help none. */
+const LISTED: readonly LazyCommand[] = [
+  lazy('list', () => import('./list.ts'), 'List the built-in scenarios'),
+  lazy(
+    'init',
+    () => import('./init.ts'),
+    'Print a scenario of your Pyroscope, Mimir, Loki or Tempo',
+  ),
+  lazy(
+    'run',
+    () => import('./run.ts'),
+    'Run a scenario, or your own program',
+    '<scenario> | <program> [-- arguments]',
+  ),
+  lazy(
+    'check',
+    () => import('./check.ts'),
+    'Validate scenario files without running them',
+    '<scenario…>',
+  ),
+  lazy(
+    'sweep',
+    () => import('./sweep.ts'),
+    'Run a scenario with each combination of values, and compare them',
+    '<scenario>',
+  ),
+  lazy('advise', () => import('./advise.ts'), 'Recommend gossip settings for a cluster like yours'),
+  lazy(
+    'schema',
+    () => import('./schema.ts'),
+    'Print the JSON Schema of scenario files, for editors',
+  ),
+  lazy(
+    'swarm',
+    () => import('./swarm.ts'),
+    'Run random clusters with random faults, and check invariants',
+  ),
+  lazy('replay', () => import('./replay.ts'), 'Replay one run of the swarm', '[file]'),
+  lazy('shrink', () => import('./shrink.ts'), 'Shrink a failing run of the swarm', '[file]'),
+];
 
 /** Runs a command line. Returns the exit code: 0 for success, 1 when a run or an assertion failed, 2 for a usage error. */
 export async function runCli(argv: readonly string[], context: CommandContext): Promise<number> {
   // Chats and word processors make one long dash of two.
   const [name, ...rest] = argv.map((argument) => argument.replace(/^[–—]-?/, '--'));
   if (name === 'help' || name === '--help' || name === '-h' || name === '-help') {
-    context.stdout(await help());
+    context.stdout(helpText(LISTED));
     return 0;
   }
   if (name === '--version' || name === '-version') {
     context.stdout(`ml-sim, version ${packageVersion()}\n`);
     return 0;
   }
-  const command = await LOADERS.get(name ?? '')?.();
+  const command = name === undefined ? undefined : await commandNamed(name);
   if (command === undefined) {
     const said =
       name === undefined ? 'a command is missing' : `there is no command ${JSON.stringify(name)}`;
-    context.stderr(`${said}\n${await help()}`);
+    context.stderr(`${said}\n${helpText(LISTED)}`);
     return 2;
   }
   if (rest.includes('--help') || rest.includes('-h')) {
@@ -53,6 +78,25 @@ export async function runCli(argv: readonly string[], context: CommandContext): 
   }
 }
 
-async function help(): Promise<string> {
-  return helpText((await import('./commands.ts')).COMMANDS);
+async function commandNamed(name: string): Promise<Command | undefined> {
+  const isNamed = (each: Command): boolean => each.name === name;
+  return await (LISTED.find(isNamed)?.load() ??
+    (await import('./commands.ts')).COMMANDS.find(isNamed));
+}
+
+function lazy<Name extends string>(
+  name: Name,
+  file: () => Promise<Record<`${NoInfer<Name>}Command`, Command>>,
+  summary: string,
+  args = '',
+): LazyCommand {
+  const load = async (): Promise<Command> => (await file())[`${name}Command`];
+  return {
+    name,
+    args,
+    summary,
+    flags: {},
+    load,
+    run: async (...call) => await (await load()).run(...call),
+  };
 }
