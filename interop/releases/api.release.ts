@@ -11,6 +11,9 @@ import { apiBreaks } from './api-breaks.ts';
 import { apiReportsOf, undocumentedNames } from './new-names.ts';
 import { breaksSince, isAccepted, publicEntryPoints } from './released-api.ts';
 
+/** Up to 0.9.0, the bundler let one chunk of this package reach the internals of another under such names. They had no types. */
+const MINIFIED = /^@ml\/config \w:/;
+
 /** What plain Node finds in a build, as lines such as `@ml/ring joinRing: function`. */
 async function exportedValues(checkout: string) {
   const urls = [...publicEntryPoints(checkout, 'default')].map(([name, file]) => [
@@ -36,7 +39,7 @@ describe.each(RELEASES)('release %s', (commit) => {
     const released = await exportedValues(await builtRelease(commit));
     const current = new Set(await exportedValues(REPOSITORY_DIR));
     expect(released).toContain('@ml/ring joinRing: function');
-    expect(released.filter((line) => !current.has(line))).toEqual([]);
+    expect(released.filter((line) => !current.has(line) && !MINIFIED.test(line))).toEqual([]);
   });
 });
 
