@@ -25,3 +25,21 @@ test.each([
   }
   expect(slowSeeds).toEqual([]);
 });
+
+test('sides that still remember some deaths list each other within 5 s of the first return (G-92)', async () => {
+  const slowSeeds: number[] = [];
+  for (const seed of SEEDS) {
+    await using cluster = new Cluster({ seed, config: { probeIntervalMs: 5000 } });
+    const nodes = await cluster.grow(8);
+    const hosts = nodes.map(({ host }) => host);
+    const partition = cluster.network.partition(hosts.slice(0, 4), hosts.slice(4));
+    await cluster.until(() => nodes.every((node) => seen(node).length === 4), 300_000);
+    await cluster.runFor(30_000);
+    partition[Symbol.dispose]();
+    // If both remember every death, their first join only causes refutations. A rejoin follows.
+    while (nodes.every((node) => seen(node).length === 4)) await cluster.join(nodes[7], nodes[0]);
+    await cluster.runFor(5000);
+    if (nodes.some((node) => seen(node).length < 8)) slowSeeds.push(seed);
+  }
+  expect(slowSeeds).toEqual([]);
+});

@@ -46,7 +46,7 @@ export class GossipCore {
     this.#context = createContext(options, (effect) => void this.#effects.push(effect));
     this.#outbox = new Outbox(this.#context, () => this.#gossiper.isNewsWaiting);
     this.#reachability = new Reachability(this.#context, this.#outbox);
-    this.#membership = new Membership(this.#context, this.#reachability);
+    this.#membership = new Membership(this.#context, this.#outbox, this.#reachability);
     this.#prober = new Prober(this.#context, this.#membership, this.#outbox, this.#reachability);
     this.#responder = new Responder(this.#context, this.#outbox);
     this.#gossiper = new Gossiper(this.#context, this.#membership, this.#outbox);

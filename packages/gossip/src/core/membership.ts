@@ -17,8 +17,9 @@ import {
   type Suspect,
 } from '../wire/index.ts';
 import type { CoreContext } from './context.ts';
-import { identityOf, isAt, isSame, memberOf } from './identity.ts';
+import { identityOf, isAt, isSame, memberOf, understands } from './identity.ts';
 import type { MemberEntry } from './member-table.ts';
+import type { Outbox } from './outbox.ts';
 import { isGone, judge, MAX_INCARNATION, type Verdict } from './precedence.ts';
 import type { Reachability } from './reachability.ts';
 import { Refuter } from './refuter.ts';
@@ -33,6 +34,7 @@ const MAX_JUMP = 2 ** 20;
 /** Changes the table of members when a message updates one, and rebroadcasts it. SWIM §4, G-5 */
 export class Membership {
   readonly #context: CoreContext;
+  readonly #outbox: Outbox;
   readonly #suspicions: Suspicions;
   readonly #refuter: Refuter;
   readonly #reachability: Pick<Reachability, 'isReachable'>;
@@ -43,8 +45,13 @@ export class Membership {
   /** The incarnation of the last accusation, if it was left standing. Each pull repeats it. */
   #unrefuted: number | undefined;
 
-  constructor(context: CoreContext, reachability: Pick<Reachability, 'isReachable'>) {
+  constructor(
+    context: CoreContext,
+    outbox: Outbox,
+    reachability: Pick<Reachability, 'isReachable'>,
+  ) {
     this.#context = context;
+    this.#outbox = outbox;
     this.#reachability = reachability;
     this.#suspicions = new Suspicions(context, (now, entry) => this.#onTimeout(now, entry));
     this.#refuter = new Refuter(context, (incarnation, accusation) =>
@@ -224,11 +231,29 @@ export class Membership {
       return;
     }
     const verdict = known === undefined ? 'replace' : this.#judgeAlive(now, known, message);
-    if (verdict === 'stale') return;
+    if (verdict === 'stale') {
+      if (known?.state === 'dead' && message.incarnation === known.incarnation)
+        this.#askToRefute(known);
+      return;
+    }
     const reason = this.#rejectReason(message, known);
     if (reason !== undefined) this.#context.metrics.rejected(reason);
     else if (known !== undefined && verdict === 'conflict') this.#emitConflict(known, message);
     else this.#accept(now, known ?? members.insert(this.#context.identityOf(message)), message);
+  }
+
+  /**
+   * Another member lists as alive one that is dead here. Only a refutation can overrule that death, and after a partition
+   * nobody else may remember to accuse the member. G-92
+   */
+  #askToRefute({ identity, incarnation }: MemberEntry): void {
+    const { config, self } = this.#context;
+    if (!config.newsAtOnce) return;
+    const messages = [
+      encodeMessage({ type: 'suspect', node: identity.name, from: self.name, incarnation }),
+    ];
+    const checksum = understands(identity, 'checksum');
+    this.#outbox.send(identity.address, { messages, payloads: [] }, { checksum });
   }
 
   #judgeAlive(now: number, known: MemberEntry, message: Alive): Verdict {

@@ -611,3 +611,25 @@ describe('leave and update', () => {
     expect(rumours(harness)).toEqual([alive('a', 2, { meta, versions: VERSIONS })]);
   });
 });
+
+describe('an alive message that cannot overrule a death (G-92)', () => {
+  function answers(gone: PacketMessage, message: PacketMessage, options?: HarnessOptions) {
+    const harness = withNodes('bc', options);
+    harness.receive(gone);
+    harness.effects();
+    harness.receive(message);
+    return harness.sent().map(({ to, messages }) => [to, ...messages]);
+  }
+
+  test('asks that member alone to refute', () => {
+    expect(answers(dead('b'), alive('b'))).toEqual([
+      ['10.0.0.2:7946', { type: 'suspect', node: 'node-b', from: 'node-a', incarnation: 1 }],
+    ]);
+  });
+
+  test('sends nothing if it is older, if the member has left, or without newsAtOnce', () => {
+    expect(answers(dead('b', 2), alive('b'))).toEqual([]);
+    expect(answers(left('b'), alive('b'))).toEqual([]);
+    expect(answers(dead('b'), alive('b'), { config: { newsAtOnce: false } })).toEqual([]);
+  });
+});
