@@ -1,4 +1,5 @@
 import { once } from 'node:events';
+import { joinKv } from '@ml/kv/node';
 import { expect, test, vi } from 'vitest';
 import { WebSocket } from 'ws';
 import { ownerRouter } from '../../src/adapters/http/node-router.ts';
@@ -7,8 +8,8 @@ import { WebFleet } from '../support/web-fleet.ts';
 
 const CURE = 'listen on a port of its own';
 
-function route({ cluster, server }, closeMovedSockets?: boolean) {
-  const router = ownerRouter(cluster, { key: () => 'lobby', closeMovedSockets });
+function route({ cluster, server }, closeMovedSockets?: boolean, options = {}) {
+  const router = ownerRouter(cluster, { key: () => 'lobby', closeMovedSockets, ...options });
   server.on('request', (request, response) =>
     router.middleware(request, response, () => response.end(cluster.self.id)),
   );
@@ -67,23 +68,58 @@ test('a request waits for a predecessor at the same HTTP address to go', async (
   expect(sharer.logs()).not.toContain(CURE);
 });
 
-test('a successor at the same gossip address serves while a slow detector lists its predecessor', async () => {
-  await using fleet = await WebFleet.start(2, () => {});
-  const [crashed, entry] = fleet.members[0].cluster
-    .owners('lobby', 2)
-    .map(({ id }) => fleet.members.find(({ cluster }) => cluster.self.id === id));
-  const { address, self } = crashed.cluster;
-  await crashed.cluster.close();
-  await using cluster = await joinCluster({
-    host: '127.0.0.1',
-    port: Number(address.split(':')[1]),
-    join: entry.cluster.address,
-    detector: 'grafana',
-    meta: self.meta,
-  });
-  crashed.server.on('request', (_request, response) => response.end(cluster.self.id));
-  const logs = route(entry, true);
-  await vi.waitFor(() => expect(entry.cluster.members).toHaveLength(3), 10_000);
-  expect(await (await fetch(entry.url)).text()).toBe(cluster.self.id);
+/** A key of each of these members. */
+function keysOf(cluster, ...ids: string[]): string[] {
+  const keys = Array.from({ length: 1000 }, (_, at) => `/${at}`);
+  return ids.map((id) => keys.find((key) => cluster.owner(key).id === id));
+}
+
+const BY_PATH = { key: ({ url }) => url };
+
+test.for(['the same', 'another'])(
+  'a successor at %s gossip port serves while a slow detector lists its predecessor',
+  async (which) => {
+    await using fleet = await WebFleet.start(2, () => {});
+    const [entry, crashed] = fleet.members;
+    const { address, self } = crashed.cluster;
+    await crashed.cluster.close();
+    await using cluster = await joinCluster({
+      host: '127.0.0.1',
+      port: which === 'another' ? 0 : Number(address.split(':')[1]),
+      join: entry.cluster.address,
+      detector: 'grafana',
+      meta: self.meta,
+    });
+    const successor = { ...crashed, cluster };
+    const logs = [entry, successor].map((member) => route(member, true, BY_PATH));
+    await vi.waitFor(() => expect(entry.cluster.members).toHaveLength(3), 10_000);
+    for (const { url } of [entry, successor])
+      for (const key of keysOf(cluster, self.id, cluster.self.id))
+        expect(await (await fetch(url + key)).text()).toBe(cluster.self.id);
+    expect(logs.map((read) => read()).join()).not.toContain(CURE);
+  },
+);
+
+/** Requests a key of the second member from the first, whose router has this `port`. */
+async function expectForwarding({ members: [entry, owner] }: WebFleet, port) {
+  const logs = route(entry, true, { ...BY_PATH, port });
+  route(owner, true);
+  const { id } = owner.cluster.self;
+  expect(await (await fetch(entry.url + keysOf(entry.cluster, id)[0])).text()).toBe(id);
   expect(logs()).not.toContain(CURE);
+}
+
+test('a member that owns no keys, such as an observer, shares no port', async () => {
+  await using fleet = await WebFleet.start(2, () => {});
+  const [{ cluster }, owner] = fleet.members;
+  await using _other = await joinKv({ host: '127.0.0.1', port: 0, join: cluster.address });
+  await vi.waitFor(() => expect(cluster.members).toHaveLength(3), 10_000);
+  const { http } = owner.cluster.self.meta;
+  await expectForwarding(fleet, ({ meta }) => meta.http ?? http);
+});
+
+test('a port function that throws for one member fails no key of another', async () => {
+  await using fleet = await WebFleet.start(3, () => {});
+  const { id } = fleet.members[2].cluster.self;
+  await expectForwarding(fleet, (member) => (member.id === id ? undefined : member).meta.http);
 });

@@ -1,5 +1,6 @@
 import type { Cluster } from '../../api.ts';
 import type { ClusterMember } from '../../members/members.ts';
+import { type FeatureContext, findContext } from '../../peers/context.ts';
 import type { PortOf, Target } from './node-upstreams.ts';
 
 export const SHARED_PORT =
@@ -11,14 +12,18 @@ export function sharerOf(
   { id, host, port }: Target,
   portOf: PortOf,
 ): ClusterMember | undefined {
-  const gossipPort = (name: string): number | undefined =>
-    cluster.kv.memberlist?.member(name)?.address.port;
-  // Of two members at one gossip address, only one runs. A slow detector lists the other for half a minute.
+  const context = findContext<FeatureContext>(cluster);
+  // A slow detector lists a crashed member for half a minute, while its successor already serves at the same address.
+  const isServing = (one: string): boolean =>
+    context?.members.isOwner(one) === true && !context.messages.transport.linkState(one).isBroken;
+  const hasPort = (one: ClusterMember): boolean => {
+    try {
+      return portOf(one) === port;
+    } catch (_reportedForItsOwnKeys) {
+      return false;
+    }
+  };
   return cluster.members.find(
-    (one) =>
-      one.host === host &&
-      one.id !== id &&
-      portOf(one) === port &&
-      gossipPort(one.id) !== gossipPort(id),
+    (one) => one.host === host && one.id !== id && hasPort(one) && [id, one.id].every(isServing),
   );
 }
