@@ -43,3 +43,19 @@ test('sides that still remember some deaths list each other within 5 s of the fi
   }
   expect(slowSeeds).toEqual([]);
 });
+
+test.each(SEEDS)(
+  'a restarted member learns that it was dead, with seed %i (G-92)',
+  async (seed) => {
+    await using cluster = new Cluster({ seed });
+    const [first, second, crashed] = await cluster.grow(3);
+    cluster.crash(crashed);
+    await cluster.until(() => [first, second].every((node) => seen(node).length === 2));
+    const claims: string[] = [];
+    const onEvent = ({ accusation }) => void (accusation && claims.push(accusation.claim));
+    const restarted = await cluster.add(crashed.name, { host: crashed.host, options: { onEvent } });
+    await cluster.join(restarted, first);
+    await cluster.runFor(5000);
+    expect(claims).toEqual(['dead']);
+  },
+);

@@ -244,13 +244,13 @@ export class Membership {
 
   /**
    * Another member lists as alive one that is dead here. Only a refutation can overrule that death, and after a partition
-   * nobody else may remember to accuse the member. G-92
+   * nobody else may remember to accuse the member. After refuting a mere suspicion, it would never learn of its death. G-92
    */
   #askToRefute({ identity, incarnation }: MemberEntry): void {
     const { config, self } = this.#context;
     if (!config.newsAtOnce) return;
     const messages = [
-      encodeMessage({ type: 'suspect', node: identity.name, from: self.name, incarnation }),
+      encodeMessage({ type: 'dead', node: identity.name, from: self.name, incarnation }),
     ];
     const checksum = understands(identity, 'checksum');
     this.#outbox.send(identity.address, { messages, payloads: [] }, { checksum });

@@ -621,9 +621,9 @@ describe('an alive message that cannot overrule a death (G-92)', () => {
     return harness.sent().map(({ to, messages }) => [to, ...messages]);
   }
 
-  test('asks that member alone to refute', () => {
+  test('tells that member alone of its death', () => {
     expect(answers(dead('b'), alive('b'))).toEqual([
-      ['10.0.0.2:7946', { type: 'suspect', node: 'node-b', from: 'node-a', incarnation: 1 }],
+      ['10.0.0.2:7946', { type: 'dead', node: 'node-b', from: 'node-a', incarnation: 1 }],
     ]);
   });
 
