@@ -1,5 +1,6 @@
 import { once } from 'node:events';
 import { joinKv } from '@ml/kv/node';
+import { Deferred } from '@ml/runtime';
 import { expect, test, vi } from 'vitest';
 import { WebSocket } from 'ws';
 import { ownerRouter } from '../../src/adapters/http/node-router.ts';
@@ -53,7 +54,7 @@ test.for([undefined, false])('with closeMovedSockets: %s, it only warns', async 
   await using fleet = await start(option);
   for (const { url, logs } of [fleet.sharer, fleet.third]) {
     expect(await (await fetch(url)).text()).toBe(fleet.sharer.cluster.self.id);
-    expect(logs()).toContain(CURE);
+    await vi.waitFor(() => expect(logs()).toContain(CURE), 10_000);
   }
 });
 
@@ -122,4 +123,39 @@ test('a port function that throws for one member fails no key of another', async
   await using fleet = await WebFleet.start(3, () => {});
   const { id } = fleet.members[2].cluster.self;
   await expectForwarding(fleet, (member) => (member.id === id ? undefined : member).meta.http);
+});
+
+/** Requests the keys of the second and the third member from the first. The second serves them all. */
+async function expectOneServer({ members: [entry, server, other] }: WebFleet) {
+  const { id, meta } = server.cluster.self;
+  const port = (member) => (member.id === entry.cluster.self.id ? member.meta : meta).http;
+  const logs = route(entry, true, { ...BY_PATH, port });
+  route(server, true);
+  for (const key of keysOf(entry.cluster, id, other.cluster.self.id))
+    expect(await (await fetch(entry.url + key)).text()).toBe(id);
+  expect(logs()).not.toContain(CURE);
+}
+
+test('a member without a router shares no port, although a fixed one is assumed for it', async () => {
+  await using fleet = await WebFleet.start(3, () => {});
+  await expectOneServer(fleet);
+});
+
+test('a predecessor that has closed its server shares no port', async () => {
+  await using fleet = await WebFleet.start(3, () => {});
+  const predecessor = fleet.members[2];
+  route(predecessor, true, { key: () => undefined });
+  await fetch(predecessor.url);
+  predecessor.server.close();
+  await expectOneServer(fleet);
+});
+
+test('a predecessor that drains shares no port', async () => {
+  await using fleet = await WebFleet.start(3, () => {});
+  const { cluster, server } = fleet.members[2];
+  route(fleet.members[2], true);
+  const drained = new Deferred<void>();
+  const ended = cluster.shutdown({ server, drain: () => drained.promise });
+  await expectOneServer(fleet).finally(() => drained.resolve());
+  await ended;
 });

@@ -10,7 +10,7 @@ import { forwardedFields, framing, hasBody, hopsOf } from './node-fields.ts';
 import { exchange, passResponse, refuse } from './node-forward.ts';
 import { Marks } from './node-marks.ts';
 import { socketWatcher, type WatchSocket } from './node-moved-sockets.ts';
-import { SHARED_PORT, sharerOf } from './node-shared-port.ts';
+import { SHARED_PORT, SharedPorts } from './node-shared-port.ts';
 import { refuseUpgrade, tunnel, type UpgradeClient } from './node-tunnel.ts';
 import { type PortOf, type Target, Upstreams } from './node-upstreams.ts';
 
@@ -111,6 +111,7 @@ class Router {
   readonly #key: OwnerRouterOptions['key'];
   readonly #port: PortOf;
   readonly #marks: Marks;
+  readonly #sharedPorts: SharedPorts;
   readonly #upstreams: Upstreams;
   readonly #watchSocket: WatchSocket;
   readonly #log: LimitedLog;
@@ -121,6 +122,7 @@ class Router {
     this.#key = key;
     this.#port = (member) => synchronous('ownerRouter: port', port(member));
     this.#marks = new Marks(cluster);
+    this.#sharedPorts = new SharedPorts(cluster, this.#port);
     this.#upstreams = new Upstreams(runtime, (owner) => this.#objection(owner, closeMovedSockets));
     this.#watchSocket = socketWatcher(cluster, closeMovedSockets, this.#port);
     this.#log = new LimitedLog(runtime, { intervalMs: LOG_INTERVAL_MS });
@@ -186,18 +188,21 @@ class Router {
     return undefined;
   }
 
-  /** A program that leaves moved sockets open may not mind split keys, so it only gets a warning. */
-  #objection(owner: Target, mustRefuse: boolean | undefined): string | undefined {
-    const sharer = sharerOf(this.#cluster, owner, this.#port);
-    if (sharer === undefined) return undefined;
-    const address = formatAddress(owner);
-    if (mustRefuse) return `${owner.id} and ${sharer.id} at ${address}: ${SHARED_PORT}`;
-    this.#log.warn({ owner: owner.id, member: sharer.id, address }, SHARED_PORT);
-    return undefined;
+  /** A program that leaves moved sockets open may not mind split keys, so it only gets a warning, for which no request waits. */
+  async #objection(owner: Target, mustRefuse: boolean | undefined): Promise<string | undefined> {
+    const objection = this.#sharedPorts.sharerOf(owner).then((sharer) => {
+      if (sharer === undefined) return undefined;
+      const address = formatAddress(owner);
+      if (mustRefuse) return `${owner.id} and ${sharer.id} at ${address}: ${SHARED_PORT}`;
+      this.#log.warn({ owner: owner.id, member: sharer.id, address }, SHARED_PORT);
+      return undefined;
+    });
+    return mustRefuse ? await objection : undefined;
   }
 
   /** Undefined if the request has no key, or another member has routed it already. */
   async #keyOf(request: IncomingMessage, response?: ServerResponse): Promise<string | undefined> {
+    this.#sharedPorts.noteServerOf(request);
     if (await this.#marks.verify(request, response)) return undefined;
     // `URLSearchParams.get` returns null for a missing key.
     return (await this.#key(request)) ?? undefined;
@@ -273,6 +278,7 @@ class Router {
     for await (const event of this.#cluster.events()) {
       if (event.type !== 'leave') continue;
       this.#marks.forget(event.member.id);
+      this.#sharedPorts.forget(event.member.id);
       if (event.reason !== 'left') this.#upstreams.died(event.member.id);
     }
   }

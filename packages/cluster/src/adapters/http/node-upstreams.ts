@@ -39,7 +39,7 @@ export interface Upstream {
 }
 
 /** Why an owner must not be dialled at present; undefined if it may be. */
-type Objection = (owner: Target) => string | undefined;
+type Objection = (owner: Target) => Promise<string | undefined>;
 
 /** The connections to the HTTP servers of other members. */
 export class Upstreams {
@@ -69,7 +69,7 @@ export class Upstreams {
     for (;;) {
       const owner = currentOwner();
       if (owner === undefined) return undefined;
-      const objection = this.#objection(owner);
+      const objection = await this.#objection(owner);
       if (objection !== undefined) {
         if (clock.now() >= giveUpAt) throw new DialError('unreachable', objection);
         await sleep(this.#runtime, RETRY_INTERVAL_MS);
