@@ -9,9 +9,10 @@ import { unsetMeaning } from './unset-options.ts';
  * then override the product's settings, pin the main ring or keep a port from moving.
  */
 export function printedConfig({ config, knowledge, given }: Loaded): string {
-  const yaml = renderYaml(serverSection, config);
-  if (config.ring.mode !== 'observer') return yaml;
-  const document = parseDocument(yaml);
+  const document = parseDocument(renderYaml(serverSection, config));
+  // An empty path gets a warning, since it may come from an unset variable.
+  if (!given.has('secret.file')) document.deleteIn(['secret', 'file']);
+  if (config.ring.mode !== 'observer') return String(document);
   for (const option of describeOptions(serverSection)) {
     const path = option.yamlPath?.split('.') ?? [];
     const matters = path[0] === 'ring' || (knowledge.product && unsetMeaning(option));

@@ -55,8 +55,6 @@ const GOSSIP_PORT = 7946;
 const IN_PRODUCT_FILE = '-product.config, ';
 const HELM_VALUES =
   '-product.config holds Helm values, which lack what the chart sets, so all settings are assumed: give the URL of a distributor';
-/** A file with more options than this was printed, so an empty value in it is no sign of a lost variable. */
-const MOST_WRITTEN = 50;
 const EMPTY_SECRET_FILE =
   '-secret.file is empty, perhaps from an unset variable: gossip is not secured by it. Give the path of a file, or remove the flag';
 
@@ -184,11 +182,7 @@ export function readConfig(
     sources.every(({ usedFlags }) => !usedFlags.has(flag)),
   );
   const skipped = skippedOf(unusedFlags, unknownKeys, known, own);
-  const isSecretPrinted =
-    explicit.length > MOST_WRITTEN &&
-    !flags.texts.has('secret.file') &&
-    own.below({ yaml: 'secret.file' }).get('') === '';
-  const isSecretEmpty = explicit.includes('secret.file') && !config.secret.file && !isSecretPrinted;
+  const isSecretEmpty = explicit.includes('secret.file') && config.secret.file === '';
   const warnings = [
     ...skipped.warnings,
     ...given.warnings,

@@ -83,25 +83,27 @@ test.each([
   );
 });
 
-test('an observer prints what was set or inherited, and a member prints every key', () => {
+test('an observer prints what was set or inherited, and a member every key but an unset secret file', () => {
   const { ring, memberlist } = parse(printed(`${OF_URL} -ring.heartbeat-timeout=1m`));
   expect(ring).toEqual({ mode: 'observer', heartbeat_timeout: '1m0s' });
   expect(memberlist).toMatchObject({ cluster_label: 'shop', gossip_interval: '200ms' });
-  expect(printed('')).toBe(renderYaml(serverSection, read('').config));
+  const all = parse(renderYaml(serverSection, read('').config));
+  expect(parse(printed(''))).toEqual({ ...all, secret: { ...all.secret, file: undefined } });
 });
 
 test("an observer starts from the text of /config, which has an empty path for a member's values", () => {
   const yaml = renderYaml(serverSection, read('-ring.mode=observer').config);
-  expect(read(`-config.file=${fileOf(yaml)}`).skipped.warnings).toEqual([]);
+  expect(read(`-config.file=${fileOf(yaml)}`).config).toEqual(read('-ring.mode=observer').config);
 });
 
-test('an empty secret file that was not printed still gets its warning', () => {
+test('an empty secret file gets its warning, also in a file that was printed', () => {
   // biome-ignore lint/suspicious/noTemplateCurlyInString: a variable of the file
-  const edited = printed('').replace('  file: ""', '  file: "${UNSET}"');
+  const edited = printed('-secret.file=/path').replace('/path', '"${UNSET}"');
   for (const flags of [
     `-config.file=${fileOf('secret: { file: "" }')}`,
     `-config.file=${fileOf(printed(''))} -secret.file=`,
     `-config.file=${fileOf(edited)} -config.expand-env`,
+    `-config.file=${fileOf(printed('-secret.file='))}`,
   ])
     expect(read(flags).skipped.warnings).toEqual([
       expect.stringContaining('-secret.file is empty'),
