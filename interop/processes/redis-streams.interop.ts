@@ -142,7 +142,7 @@ test.each([
     await old.send('RPUSH', 'processed:orders:7', done);
     await old.send('SET', 'offset:orders:7', done);
     const link = await slowLink(old.url, 0, cleanup);
-    const env = { NAME: 'worker', JOIN: `127.0.0.1:${await freePort()}`, REDIS_URL: link.url };
+    const env = { NAME: 'worker', REDIS_URL: link.url };
     const program = { command: process.execPath, args: [join(EXAMPLE, 'dist/consumer.mjs')] };
     const worker = cleanup.use(await ManagedProcess.start({ name: 'worker', env, ...program }));
     await old.underLoad(() => worker.line(/^processed/, WAIT_MS));
