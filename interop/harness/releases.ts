@@ -26,6 +26,7 @@ export const ALL_RELEASES = [
   '884512c3', // 0.7.0
   'bb02a487', // 0.8.0
   'f4342cc7', // 0.9.0
+  '1fe15970', // 0.10.0
 ] as const;
 
 /** 0.5.0, the last release without heartbeat vectors and digests. */
