@@ -2,9 +2,9 @@ import { errorMessage } from '@ml/runtime';
 import { isUsage } from '../errors.ts';
 import { packageVersion } from '../node-version.ts';
 import type { Command, CommandContext } from './command.ts';
-import { commandHelp, helpText } from './help.ts';
+import { commandHelp, type HelpEntry, helpText } from './help.ts';
 
-type LazyCommand = Command & { load(): Promise<Command> };
+type LazyCommand = HelpEntry & { load(): Promise<Command> };
 
 /** Stands in for the commands that the help lists, so that each loads only its own code, and the help none. */
 const LISTED: readonly LazyCommand[] = [
@@ -79,7 +79,7 @@ export async function runCli(argv: readonly string[], context: CommandContext): 
 }
 
 async function commandNamed(name: string): Promise<Command | undefined> {
-  const isNamed = (each: Command): boolean => each.name === name;
+  const isNamed = (each: HelpEntry): boolean => each.name === name;
   return await (LISTED.find(isNamed)?.load() ??
     (await import('./commands.ts')).COMMANDS.find(isNamed));
 }
@@ -90,13 +90,5 @@ function lazy<Name extends string>(
   summary: string,
   args = '',
 ): LazyCommand {
-  const load = async (): Promise<Command> => (await file())[`${name}Command`];
-  return {
-    name,
-    args,
-    summary,
-    flags: {},
-    load,
-    run: async (...call) => await (await load()).run(...call),
-  };
+  return { name, args, summary, load: async () => (await file())[`${name}Command`] };
 }

@@ -3,8 +3,11 @@ import type { Command } from './command.ts';
 /** Columns of a terminal that the help fits in. */
 const WIDTH = 80;
 
+/** What the list of commands needs to know of one. */
+export type HelpEntry = Pick<Command, 'name' | 'args' | 'summary' | 'isHidden'>;
+
 /** The help of `ml-sim`: a line for each command. */
-export function helpText(commands: readonly Command[]): string {
+export function helpText(commands: readonly HelpEntry[]): string {
   const lines = commands
     .filter(({ isHidden }) => !isHidden)
     .map(({ name, args, summary }) => [`${name} ${args}`.trimEnd(), summary]);
