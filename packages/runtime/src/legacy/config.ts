@@ -1,2 +1,0 @@
-// Deprecated: use `@ml/config`, an optional peer of this package.
-export * from '@ml/config/legacy';

@@ -1,2 +1,0 @@
-// Deprecated: use `@ml/wire`, an optional peer of this package.
-export * from '@ml/wire/legacy/hash';
