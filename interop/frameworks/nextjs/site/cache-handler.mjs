@@ -1,1 +1,0 @@
-export { CacheHandler as default } from '@ml/cluster/next';
