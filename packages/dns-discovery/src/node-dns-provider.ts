@@ -46,7 +46,6 @@ const OPTIONS: Readonly<Record<keyof CreateDnsProviderOptions, true>> = {
 export function createDnsProvider(options: CreateDnsProviderOptions = {}): DnsProvider {
   checkOptions('createDnsProvider', options, OPTIONS, {
     refuse: (message) => new DnsOptionsError(message),
-    toleratesScalars: true,
   });
   const { log, resolver, ...rest } = options;
   const [lookups, settings] = splitOptions(rest, {

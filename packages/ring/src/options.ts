@@ -1,4 +1,4 @@
-import { checkOptions, type Logger, type OptionRule, optionRules } from '@ml/runtime';
+import { checkOptions, type OptionRule, optionRules } from '@ml/runtime';
 
 /** The option names of everything that follows or writes a key of the store. */
 export const KEY_OPTIONS = {
@@ -50,7 +50,7 @@ export function isRingBlock(settings: object): boolean {
   return 'prefix' in settings && 'instanceInterfaceNames' in settings;
 }
 
-/** Warns of unknown keys and wrong values in `config`. A ring and its lifecycler may share one, so the keys of both are known. */
-export function warnOfSettings(where: string, config: object, log: Logger): void {
-  if (!isRingBlock(config)) checkOptions(`${where}, config`, config, SETTINGS, log);
+/** Refuses unknown keys and wrong values in `config`. A ring and its lifecycler may share one, so the keys of both are known. */
+export function checkSettings(where: string, config: object): void {
+  if (!isRingBlock(config)) checkOptions(`${where}, config`, config, SETTINGS);
 }

@@ -17,7 +17,7 @@ export class LimitedLog {
   );
 
   constructor(runtime: Pick<Runtime, 'clock' | 'log'>, options: { readonly intervalMs: number }) {
-    checkOptions('LimitedLog', options, { intervalMs: true }, runtime.log);
+    checkOptions('LimitedLog', options, { intervalMs: true });
     this.#runtime = runtime;
     this.#intervalMs = options.intervalMs;
   }

@@ -23,7 +23,7 @@ export interface NodeRuntimeOptions {
 /** The runtime of a real process. Its timers keep the process alive. */
 export function nodeRuntime(options: NodeRuntimeOptions = {}): Runtime {
   const log = logOf(options.log);
-  checkOptions('nodeRuntime', options, { log: true, seed: true }, log);
+  checkOptions('nodeRuntime', options, { log: true, seed: true });
   const random = seededRandom(options.seed ?? randomBytes(8).readBigUInt64LE());
   const clock = nodeClock();
   const timeouts: Timeouts<NodeJS.Timeout> = {

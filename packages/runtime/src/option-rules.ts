@@ -14,7 +14,6 @@ export const optionRules: {
   readonly nonNegative: OptionRule;
   readonly runtime: OptionRule;
   integer(min: number, max: number): OptionRule;
-  /** Accepts a number as text too, as environment variables supply it. */
   atLeast(min: number, wanted?: string): OptionRule;
   /** An object of some interface, recognised by one of its methods. */
   withMethod(method: string, wanted: string): OptionRule;
@@ -28,7 +27,10 @@ export const optionRules: {
     (value) => Number.isInteger(value) && Number(value) >= min && Number(value) <= max,
     `an integer from ${min} to ${max}`,
   ],
-  atLeast: (min, wanted = `${min} or more`) => [(value) => Number(value) >= min, wanted],
+  atLeast: (min, wanted = `a number, ${min} or more`) => [
+    (value) => typeof value === 'number' && value >= min,
+    wanted,
+  ],
   withMethod: (method, wanted) => [(value) => typeof Object(value)[method] === 'function', wanted],
 };
 

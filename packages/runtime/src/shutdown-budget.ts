@@ -25,7 +25,7 @@ export class ShutdownBudget {
   constructor(runtime: Runtime, given: ShutdownOptions | undefined) {
     // As a signal listener, `shutdown` gets the name of the signal.
     const options: ShutdownOptions = isRecord(given) ? given : {};
-    checkOptions('shutdown', options, { timeoutMs: optionRules.nonNegative }, runtime.log);
+    checkOptions('shutdown', options, { timeoutMs: optionRules.nonNegative });
     const timeoutMs = Number(options.timeoutMs ?? DEFAULT_TIMEOUT_MS);
     this.#runtime = runtime;
     this.#endsAt =

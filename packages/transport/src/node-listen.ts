@@ -145,12 +145,12 @@ export async function listen(options: OpenOptions = {}): Promise<ClosableTranspo
   const runtime = options.runtime ?? nodeRuntime({ log: loggerOf() });
   const { metrics, resolveHost, network = 'dskit' } = options;
   const wiring = { runtime: true, metrics: true, seeds: true, resolveHost: true } as const;
-  checkOptions(
-    'listen',
-    options,
-    { ...listenOptions, ...wiring, network: true, persistentConnections: true },
-    runtime.log,
-  );
+  checkOptions('listen', options, {
+    ...listenOptions,
+    ...wiring,
+    network: true,
+    persistentConnections: true,
+  });
   const refusal = networkFault(options);
   if (refusal !== undefined) throw new BindError(refusal);
   // Released programs run with some faults, such as an unusable `advertise`. The others are thrown below.

@@ -17,7 +17,7 @@ export interface LeaveOptions {
 export function leaveLimitMs(options: LeaveOptions | undefined, log: Logger): number {
   // As a signal listener, `leave` gets the name of the signal.
   if (!isRecord(options)) return DEFAULT_TIMEOUT_MS;
-  checkOptions<LeaveOptions>('leave', options, { timeoutMs: true }, log);
+  checkOptions<LeaveOptions>('leave', options, { timeoutMs: true });
   const { timeoutMs = DEFAULT_TIMEOUT_MS } = options;
   if (typeof timeoutMs === 'number' && timeoutMs >= 0) return timeoutMs || Infinity;
   log.warn({ timeoutMs }, 'leave: timeoutMs must be a number from 0 up; using the default');

@@ -29,7 +29,7 @@ export class Broadcaster {
 
   /** @throws {TypeError} @throws {RangeError} when the message is too long or the queue is full */
   add(message: Uint8Array | string, options: BroadcastOptions = {}): void {
-    checkOptions('broadcast', options, { name: true }, { refuse: TypeError });
+    checkOptions('broadcast', options, { name: true });
     const { name } = { ...options };
     if (name !== undefined && typeof name !== 'string') {
       throw new TypeError(`broadcast: name is of type ${typeof name}; use a string`);

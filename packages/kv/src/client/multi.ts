@@ -52,19 +52,14 @@ const DEFAULT_MIRROR_TIMEOUT_MS = 2000;
 
 /** @throws {KvOptionsError} when the name of a store is empty or `multi`, or both names are the same */
 export function multiKv<T>(options: MultiKvOptions<T>): MultiKv<T> {
-  checkOptions(
-    'multiKv',
-    options,
-    {
-      primary: true,
-      secondary: true,
-      mirrorEnabled: true,
-      mirrorTimeoutMs: true,
-      runtime: true,
-      metrics: true,
-    },
-    options.runtime.log,
-  );
+  checkOptions('multiKv', options, {
+    primary: true,
+    secondary: true,
+    mirrorEnabled: true,
+    mirrorTimeoutMs: true,
+    runtime: true,
+    metrics: true,
+  });
   const { primary, secondary } = options;
   for (const { name } of [primary, secondary]) {
     if (name === '') throw new KvOptionsError('a store of the multi client has an empty name');

@@ -74,21 +74,16 @@ export interface RecordedAutoForget extends AutoForget {
  * @throws {RingOptionsError} when the options are invalid
  */
 export function createAutoForget(options: AutoForgetOptions): RecordedAutoForget {
-  checkOptions(
-    'createAutoForget',
-    options,
-    {
-      instanceId: true,
-      heartbeatTimeoutMs: true,
-      timeouts: true,
-      replicationFactor: true,
-      maxShare: true,
-      holdTimeouts: true,
-      dryRun: true,
-      runtime: true,
-    },
-    options.runtime.log,
-  );
+  checkOptions('createAutoForget', options, {
+    instanceId: true,
+    heartbeatTimeoutMs: true,
+    timeouts: true,
+    replicationFactor: true,
+    maxShare: true,
+    holdTimeouts: true,
+    dryRun: true,
+    runtime: true,
+  });
   checkValues(options);
   const events: AutoForgetEvent[] = [];
   const heartbeats = new Silences({

@@ -39,7 +39,7 @@ export interface FollowedPartitionRing extends AsyncDisposable {
 export async function followPartitionRing(
   options: FollowPartitionRingOptions,
 ): Promise<FollowedPartitionRing> {
-  checkOptions('followPartitionRing', options, KEY_OPTIONS, options.runtime.log);
+  checkOptions('followPartitionRing', options, KEY_OPTIONS);
   const { name, key, signal } = options;
   if (key === '') {
     throw new RingOptionsError(`partition ring ${JSON.stringify(name)}: the key is empty`);

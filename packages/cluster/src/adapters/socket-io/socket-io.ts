@@ -32,7 +32,7 @@ export function socketIoAdapter(
   options: SocketIoAdapterOptions = {},
 ): typeof Adapter {
   const context = contextOf(cluster, 'socketIoAdapter');
-  checkOptions('socketIoAdapter', options, { name: true }, { refuse: TypeError });
+  checkOptions('socketIoAdapter', options, { name: true });
   checkObject('socketIoAdapter', options);
   if (typeof options.name === 'object' || typeof options.name === 'function') {
     throw new ClusterOptionsError(`socketIoAdapter: name is ${kindOf(options.name)}; use a string`);
