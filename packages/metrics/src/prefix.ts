@@ -1,4 +1,5 @@
 import { numberOf } from '@ml/runtime';
+import { numberFor } from './same-spec.ts';
 import { labelsFirst } from './labels-first.ts';
 import type {
   Counter,
@@ -117,7 +118,7 @@ function withDec(inner: Gauge<string>): FullGauge<string> & Timed {
       (values, n) => inner.labels(values).inc(n),
     ),
     dec: labelsFirst(
-      (by = 1) => inner.inc(-numberOf(by, 'the amount of dec()', 0)),
+      (by = 1) => inner.inc(-numberFor('dec()', by)),
       (values, n) => withDec(inner.labels(values)).dec(n),
     ),
     startTimer: (labels) =>

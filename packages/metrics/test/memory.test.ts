@@ -132,23 +132,24 @@ test('noMetrics accepts everything and keeps nothing', () => {
   expect(() => noMetrics.histogram({ name: 'h', help: 'h' }).observe(1)).not.toThrow();
 });
 
-test('numbers as text are added, and a label value is the same as a number and as text', () => {
+test('a label value is the same as a number and as text', () => {
   const metrics = memoryMetrics();
   const counter = metrics.counter({ name: 'bytes_total', help: 'Bytes.', labels: ['code'] });
-  counter.labels({ code: 200 }).inc('2');
-  counter.labels({ code: '200' }).inc('2');
+  counter.labels({ code: 200 }).inc(2);
+  counter.labels({ code: '200' }).inc(2);
   expect(metrics.value('bytes_total', { code: '200' })).toBe(4);
 });
 
-test('text that is no number changes no series', () => {
+test('a value that is no number throws, and changes no series', () => {
   const metrics = memoryMetrics();
   const gauge = metrics.gauge({ name: 'up', help: 'Up.' });
-  gauge.set(1);
-  gauge.set('yes');
-  gauge.inc('more');
-  expect(metrics.value('up')).toBe(1);
   const histogram = metrics.histogram({ name: 'seconds', help: 'Time.' });
+  gauge.set(1);
   histogram.observe(2);
-  histogram.observe('5ms');
-  expect(metrics.value('seconds')).toBe(1);
+  for (const call of [gauge.set, gauge.inc, gauge.dec, histogram.observe]) {
+    expect(() => call('2')).toThrow('got a string; pass a number');
+    expect(() => call(null)).toThrow('got null; pass a number');
+    expect(() => call({ code: '200' }, 1)).toThrow('was used with (code)');
+  }
+  expect([metrics.value('up'), metrics.value('seconds')]).toEqual([1, 1]);
 });

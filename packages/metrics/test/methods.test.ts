@@ -8,7 +8,7 @@ afterEach(() => vi.restoreAllMocks());
 test('a histogram and a gauge stay usable after values that are not finite', async () => {
   const registry = new Registry();
   const histogram = promRegisterer(registry).histogram({ name: 'h', help: 'h', buckets: [5] });
-  for (const value of [1, Number.NaN, undefined, Infinity, 2]) histogram.observe(value);
+  for (const value of [1, Number.NaN, Infinity, 2]) histogram.observe(value);
   const gauge = promRegisterer(registry).gauge({ name: 'g', help: 'h' });
   for (const by of [2, Number.NaN, undefined]) gauge.dec(by);
   expect((await registry.metrics()).match(/^\w.*/gm)).toEqual([
@@ -66,7 +66,7 @@ test.each([
   gauge.set({ a: 'x' }, 5);
   gauge.inc({ a: 'x' }, 3);
   gauge.dec({ a: 'x' });
-  gauge.inc({ unknown: 'x' });
+  expect(() => gauge.inc({ unknown: 'x' })).toThrow('was used with (unknown)');
   const end = gauge.startTimer({ a: 'timed' });
   now.mockReturnValue(1250);
   end();

@@ -1,4 +1,5 @@
 import { checkOptions, type OptionRule, optionRules } from '@ml/runtime';
+import { GIVEN } from './option-rules.ts';
 
 /** The option names of everything that follows or writes a key of the store. */
 export const KEY_OPTIONS = {
@@ -52,5 +53,5 @@ export function isRingBlock(settings: object): boolean {
 
 /** Refuses unknown keys and wrong values in `config`. A ring and its lifecycler may share one, so the keys of both are known. */
 export function checkSettings(where: string, config: object): void {
-  if (!isRingBlock(config)) checkOptions(`${where}, config`, config, SETTINGS);
+  if (!isRingBlock(config)) checkOptions(`${where}, config`, config, SETTINGS, GIVEN);
 }

@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { clearTimeout as clearNodeTimeout, setTimeout as setNodeTimeout } from 'node:timers';
 import { DeadlineTimer, type Timeouts } from './deadline-timer.ts';
 import { type Logger, loggerOf, silentLogger } from './log.ts';
-import { numberOf } from './number.ts';
+import { checkDelay } from './repeating-timer.ts';
 import { checkOptions, warnOfArgument } from './options.ts';
 import { seededRandom } from './random.ts';
 import { repeatTimer } from './repeating-timer.ts';
@@ -22,7 +22,7 @@ export interface NodeRuntimeOptions {
 
 /** The runtime of a real process. Its timers keep the process alive. */
 export function nodeRuntime(options: NodeRuntimeOptions = {}): Runtime {
-  const log = logOf(options.log);
+  const log = options.log === undefined ? silentLogger : loggerOf(options.log);
   checkOptions('nodeRuntime', options, { log: true, seed: true });
   const random = seededRandom(options.seed ?? randomBytes(8).readBigUInt64LE());
   const clock = nodeClock();
@@ -31,8 +31,8 @@ export function nodeRuntime(options: NodeRuntimeOptions = {}): Runtime {
     set: (run, ms) => setTimeout(run, ms),
     clear: (handle) => clearTimeout(handle),
   };
-  const after: Timers['after'] = (delayMs, run) => {
-    const ms = numberOf(delayMs, 'the delay in milliseconds', 0);
+  const after: Timers['after'] = (ms, run) => {
+    checkDelay(ms);
     return ms > 0 ? new DeadlineTimer(timeouts, ms, run) : nextTurn(clock, run);
   };
   const jitter = random.fork('timers');
@@ -59,15 +59,6 @@ function afterEither(timers: Timers, ms: number, run: () => void): Timer {
   };
   const [timer, handle] = [timers.after(ms, fire), real.setTimeout(fire, ms)];
   return { deadline: timer.deadline, [Symbol.dispose]: cancel };
-}
-
-function logOf(given: Logger | undefined): Logger {
-  if (!given) return silentLogger;
-  if (Object(given) === given) return loggerOf(given);
-  warnOfArgument(
-    'nodeRuntime: log is no logger, so warnings go to the console; pass one, such as pino',
-  );
-  return loggerOf();
 }
 
 /**

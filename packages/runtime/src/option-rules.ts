@@ -13,6 +13,7 @@ export const optionRules: {
   readonly boolean: OptionRule;
   readonly nonNegative: OptionRule;
   readonly runtime: OptionRule;
+  readonly signal: OptionRule;
   integer(min: number, max: number): OptionRule;
   atLeast(min: number, wanted?: string): OptionRule;
   /** An object of some interface, recognised by one of its methods. */
@@ -23,6 +24,7 @@ export const optionRules: {
   boolean: [(value) => typeof value === 'boolean', 'true or false'],
   nonNegative: [(value) => typeof value === 'number' && value >= 0, 'a non-negative number'],
   runtime: [(value) => 'clock' in Object(value), 'nodeRuntime() of @ml/runtime/node'],
+  signal: [(value) => typeof Object(value).addEventListener === 'function', 'an AbortSignal'],
   integer: (min, max) => [
     (value) => Number.isInteger(value) && Number(value) >= min && Number(value) <= max,
     `an integer from ${min} to ${max}`,

@@ -15,13 +15,12 @@ export interface Random {
 
 /**
  * Random numbers from the generator xoshiro256** 1.0 (Blackman, Vigna). Not for secrets.
- * @param given the seed: a safe integer, or a bigint of which the low 64 bits count.
+ * @param seed a safe integer, or a bigint of which the low 64 bits count.
  */
-export function seededRandom(given: bigint | number): Random {
-  const seed = typeof given === 'string' ? Number(given) : given;
+export function seededRandom(seed: bigint | number): Random {
   assert(
     typeof seed === 'bigint' || Number.isSafeInteger(seed),
-    `the seed is ${given}, not an integer`,
+    `the seed is ${seed}, not a number that is an integer`,
   );
   return new Xoshiro256(BigInt.asUintN(64, BigInt(seed)));
 }

@@ -26,7 +26,7 @@ export class ShutdownBudget {
     // As a signal listener, `shutdown` gets the name of the signal.
     const options: ShutdownOptions = isRecord(given) ? given : {};
     checkOptions('shutdown', options, { timeoutMs: optionRules.nonNegative });
-    const timeoutMs = Number(options.timeoutMs ?? DEFAULT_TIMEOUT_MS);
+    const { timeoutMs = DEFAULT_TIMEOUT_MS } = options;
     this.#runtime = runtime;
     this.#endsAt =
       runtime.clock.now() + ((timeoutMs >= 0 ? timeoutMs : DEFAULT_TIMEOUT_MS) || Infinity);

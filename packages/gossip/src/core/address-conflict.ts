@@ -48,7 +48,7 @@ export class AddressConflict {
       );
   }
 
-  /** Another member has answered a push/pull, and its state is merged. Go members and older releases name no `sender`. */
+  /** Another member has answered a push/pull, and its state is merged. Go members name no `sender`. */
   answered(now: number, from: Address, sender: string | undefined): void {
     const { config, self, timers, emit } = this.#context;
     if (config.reachabilityCheck === false) return;

@@ -80,13 +80,13 @@ const OPTIONS: OptionNames<JoinMemberlistOptions> = {
   name: true,
   join: true,
   label: true,
-  meta: [(value: unknown) => value === null || typeof value === 'function', 'a function'],
-  onMessage: true,
+  meta: optionRules.function,
+  onMessage: optionRules.function,
   gossip: true,
   log: true,
   resolver: true,
   metrics: true,
-  signal: optionRules.withMethod('addEventListener', 'an AbortSignal'),
+  signal: true,
 };
 
 /**
@@ -121,7 +121,7 @@ export async function joinMemberlist(
   try {
     const config = withLanDefaults(given.gossip);
     const name = uniqueName(given.name, runtime.random);
-    const { delegate, broadcast, attach } = messagingOf(options, config, runtime.log);
+    const { delegate, broadcast, attach } = messagingOf(options, config);
     const own = { name, config, runtime, delegate, signal: given.signal };
     return Object.assign(await startMemberlist({ ...parts, ...own }, attach), { broadcast });
   } catch (error) {

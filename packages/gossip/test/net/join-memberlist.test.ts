@@ -107,16 +107,12 @@ test('what is no message or no member is refused at the call', async () => {
   expect(() => a.broadcast('x')).toThrow('the memberlist is closed');
 });
 
-test('a meta() or an onMessage with which 0.1.0 started gets a warning', async () => {
-  const log = recordingLogger();
-  await using a = await joinMemberlist({ ...local, log, meta: async () => 'x', onMessage: {} });
-  expect(a.self.meta).toHaveLength(0);
-  expect(log.lines.filter(({ level }) => level === 'warn')).toMatchObject([
-    { message: 'onMessage is ignored: use a function' },
-    { fields: { err: expect.stringContaining('the result of meta() is of type object') } },
-  ]);
-  await using b = await joinMemberlist({ ...local, onMessage: false });
-  expect(b.members()).toHaveLength(1);
+test.each([
+  [{ meta: async () => 'x' }, 'the result of meta() is of type object'],
+  [{ onMessage: {} }, 'onMessage is an object; use a function'],
+  [{ gossip: { newsAtOnce: 'false' } }, 'newsAtOnce is the string "false": use true or false'],
+])('%o is refused', async (options, message) => {
+  await expect(joinMemberlist({ ...local, ...options })).rejects.toThrow(message);
 });
 
 test.each(['dskit', 'hashicorp'])(

@@ -129,11 +129,11 @@ function checkValues(options: AutoForgetOptions): void {
   const { maxShare = DEFAULT_MAX_SHARE, holdTimeouts = DEFAULT_TIMEOUTS } = options;
   const values = { heartbeatTimeoutMs, timeouts, holdTimeouts, replicationFactor, maxShare };
   const rules: OptionRules<typeof values> = {
-    heartbeatTimeoutMs: [(value) => Number(value) > 0, 'a number above 0'],
+    heartbeatTimeoutMs: [(value) => typeof value === 'number' && value > 0, 'a number above 0'],
     timeouts: optionRules.atLeast(1),
     holdTimeouts: optionRules.atLeast(0),
     replicationFactor: POSITIVE_INTEGER,
-    maxShare: [(value) => Number(value) > 0 && Number(value) <= 1, 'a fraction above 0, up to 1'],
+    maxShare: [(value) => typeof value === 'number' && value > 0 && value <= 1, 'a fraction above 0, up to 1'],
   };
   checkOptions('auto-forget', values, rules, REFUSAL);
 }
