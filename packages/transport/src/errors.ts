@@ -7,6 +7,26 @@ export class BindError extends MlError<'ML_TRANSPORT_BIND'> {
   }
 }
 
+/** What to write in three situations, in the words of the caller's options or flags. */
+interface OpenRemedies {
+  readonly laptop: string;
+  readonly production: string;
+  readonly grafana: string;
+}
+
+/** Strangers could join this member, and its secret or key is not the word `plaintext`. The member does not start. */
+export class OpenMemberError extends MlError<'ML_TRANSPORT_OPEN'> {
+  constructor({ laptop, production, grafana }: OpenRemedies, options?: ErrorOptions) {
+    const lines = [
+      'anybody who reaches the gossip port could read and write, so this member does not start.',
+      `  On a laptop: ${laptop}`,
+      `  In production: ${production}`,
+      `  Beside Grafana's products, or on a network that you trust: ${grafana}`,
+    ];
+    super('ML_TRANSPORT_OPEN', lines.join('\n'), options);
+  }
+}
+
 /** There is no address that other members could dial. The transport does not listen then. */
 export class AdvertiseError extends MlError<'ML_TRANSPORT_ADVERTISE'> {
   constructor(message: string, options?: ErrorOptions) {
@@ -49,9 +69,7 @@ export type DialFailure =
   | 'tls'
   | 'closed'
   | 'invalid'
-  | 'broken'
-  // No longer produced; programs may still name it.
-  | 'limit';
+  | 'broken';
 
 /**
  * A stream could not be opened, or a packet not sent. Expected while members join and leave.

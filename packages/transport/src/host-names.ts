@@ -41,7 +41,11 @@ export async function resolveHostNames(given: Addresses, lookup: Lookup): Promis
   const bindAddresses: string[] = [];
   for (const host of given.bindAddresses) {
     const found = isHostName(host) ? await ipsOf(host, lookup, refusalOf('bind', host)) : [host];
-    bindAddresses.push(found.find((ip) => own.includes(ip)) ?? found[0] ?? host);
+    const ip = found.find((one) => own.includes(one)) ?? found[0] ?? host;
+    // A file and a flag may both give it, and the second listener would find the port in use.
+    const isSame = (other: string): boolean =>
+      (canonicalIp(other) ?? other) === (canonicalIp(ip) ?? ip);
+    if (!bindAddresses.some(isSame)) bindAddresses.push(ip);
   }
   const name = given.advertiseAddress;
   if (!isHostName(name)) return { bindAddresses, advertiseAddress: name };

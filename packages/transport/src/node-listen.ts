@@ -1,8 +1,17 @@
-import { checkOptions, loggerOf, type Runtime, redactSecrets, unknownOption } from '@ml/runtime';
+import {
+  checkOptions,
+  isRecord,
+  kindOf,
+  loggerOf,
+  optionRules,
+  type Runtime,
+  redactSecrets,
+  unknownOption,
+} from '@ml/runtime';
 import { nodeRuntime } from '@ml/runtime/node';
 import { parseAddress, withoutBrackets } from './address.ts';
 import { isPortUnavailable } from './bind.ts';
-import { BindError } from './errors.ts';
+import { BindError, TlsConfigError } from './errors.ts';
 import { isHostName } from './host-names.ts';
 import { parseIp } from './ip.ts';
 import { createTransport } from './tcp/node-tcp-transport.ts';
@@ -26,7 +35,8 @@ export interface ListenOptions {
   readonly advertise?: string | undefined;
   /**
    * Authenticates and encrypts all connections with mutual TLS. All members need the same one: at least 32 random
-   * characters, as from `openssl rand -hex 32`. Default: none, and anybody who reaches the port can read and write.
+   * characters, as from `openssl rand -hex 32`. Default: none, with which the member starts only on loopback or with `tls`.
+   * The word `plaintext` accepts that anybody who reaches the port can read and write.
    *
    * A list, or a string with commas, rotates it: a member presents the first entry and accepts all. Deploy `[old, next]`, then
    * `[next, old]`, then `next`. To secure a running open cluster, write `'plaintext'` for `old`.
@@ -89,7 +99,7 @@ const OPTION_OF_FLAG: ReadonlyMap<string, string> = new Map([
 
 /** What is wrong with these options: `port is the number 70000; use a number from 0 to 65535`. Undefined if nothing is. */
 export function listenFault(options: ListenOptions): string | undefined {
-  const fault = misplacedSecret(options) ?? firstFault(options);
+  const fault = misplacedSecret(options) ?? addressFault(options) ?? credentialsFault(options);
   return fault && redactSecrets(fault);
 }
 
@@ -104,14 +114,8 @@ function misplacedSecret(
   return option && `${option} holds this member's secret or key; check which variable sets it`;
 }
 
-function firstFault(options: ListenOptions): string | undefined {
-  const { port = 0, host, advertise, secret, tls } = options;
-  if (secret !== undefined && tls) return 'secret and tls exclude each other; use one of them';
-  const unknown = unknownOption(tls ?? {}, Object.keys(TLS_OPTIONS));
-  if (unknown !== undefined) return `tls has the ${unknown}`;
-  if (tls && !(tls.certPath && tls.keyPath && tls.caPath)) {
-    return 'tls needs certPath, keyPath and caPath';
-  }
+function addressFault(options: ListenOptions): string | undefined {
+  const { port = 0, host, advertise } = options;
   if (!Number.isInteger(port) || port < 0 || port > 65_535) {
     return `port is the ${typeof port} ${port}; use a number from 0 to 65535`;
   }
@@ -121,7 +125,23 @@ function firstFault(options: ListenOptions): string | undefined {
   if (advertise !== undefined && addressOf(advertise, options.port ?? 7946) === undefined) {
     return `advertise is ${JSON.stringify(advertise)}; use an IP or a host name, with or without a port; it needs one if port is 0`;
   }
-  return networkFault(options) ?? (secret === undefined ? undefined : secretFault(secret));
+  return networkFault(options);
+}
+
+function credentialsFault({ secret, tls }: ListenOptions): string | undefined {
+  if (tls === undefined) return secret === undefined ? undefined : secretFault(secret);
+  if (!isRecord(tls))
+    return `tls is ${kindOf(tls)}; use an object with certPath, keyPath and caPath`;
+  if (secret !== undefined) return 'secret and tls exclude each other; use one of them';
+  const unknown = unknownOption(tls, Object.keys(TLS_OPTIONS));
+  if (unknown !== undefined) return `tls has the ${unknown}`;
+  const { certPath, keyPath, caPath, serverName = '', allowAnonymous = false } = tls;
+  if (![certPath, keyPath, caPath].every((path) => typeof path === 'string' && path !== ''))
+    return 'tls needs certPath, keyPath and caPath, each the path of a file as a string';
+  if (typeof serverName !== 'string')
+    return `tls.serverName is ${kindOf(serverName)}; use a string`;
+  if (typeof allowAnonymous === 'boolean') return undefined;
+  return `tls.allowAnonymous is ${kindOf(allowAnonymous)}; use true or false`;
 }
 
 /** Options of {@link listen}. */
@@ -138,8 +158,9 @@ interface OpenOptions
 
 /**
  * Opens a transport for a program.
- * @throws {BindError} when the port is in use @throws {AdvertiseError} when there is no address that others could dial
- * @throws {TlsConfigError}
+ * @throws {BindError} when an address is malformed or the port is in use @throws {AdvertiseError} when there is no address that others could dial
+ * @throws {OpenMemberError} when strangers could connect, and the secret is not the word `plaintext`
+ * @throws {TlsConfigError} for an unusable `secret` or `tls` @throws {TypeError} for an unknown option
  */
 export async function listen(options: OpenOptions = {}): Promise<ClosableTransport> {
   const runtime = options.runtime ?? nodeRuntime({ log: loggerOf() });
@@ -149,13 +170,13 @@ export async function listen(options: OpenOptions = {}): Promise<ClosableTranspo
     ...listenOptions,
     ...wiring,
     network: true,
-    persistentConnections: true,
+    persistentConnections: optionRules.boolean,
   });
-  const refusal = networkFault(options);
-  if (refusal !== undefined) throw new BindError(refusal);
-  // Released programs run with some faults, such as an unusable `advertise`. The others are thrown below.
   const fault = listenFault(options);
-  if (fault !== undefined) runtime.log.warn({ fault }, 'an option of listen() is wrong');
+  if (fault !== undefined) {
+    const Refusal = fault === credentialsFault(options) ? TlsConfigError : BindError;
+    throw new Refusal(`listen: ${fault}`);
+  }
   // One lookup serves all ports that are tried.
   let found: Promise<readonly string[]> | undefined;
   const seeds = async (): Promise<readonly string[]> => {
@@ -166,7 +187,7 @@ export async function listen(options: OpenOptions = {}): Promise<ClosableTranspo
   for (const [attempt, port] of ports.entries()) {
     try {
       const settings = { ...settingsOf(options, port), runtime, metrics, seeds, resolveHost };
-      return await createTransport(settings, network);
+      return await createTransport(settings, network, "host: '127.0.0.1'");
     } catch (error) {
       if (!(error instanceof Error)) throw error;
       if (isPortUnavailable(error) && attempt < ports.length - 1) continue;

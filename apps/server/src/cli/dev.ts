@@ -96,7 +96,6 @@ function devNodeConfig(
     },
     ring: {
       instanceId: name,
-      minReadyDurationMs: 0,
       heartbeatPeriodMs: 2000,
       // With three replicas one node can be killed and every key still works.
       replicationFactor: replicasOf(nodes),

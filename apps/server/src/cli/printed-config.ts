@@ -10,8 +10,11 @@ import { unsetMeaning } from './unset-options.ts';
  */
 export function printedConfig({ config, knowledge, given }: Loaded): string {
   const document = parseDocument(renderYaml(serverSection, config));
-  // An empty path gets a warning, since it may come from an unset variable.
+  // An empty path keeps an open node from starting, since it may come from an unset variable.
   if (!given.has('secret.file')) document.deleteIn(['secret', 'file']);
+  // Beside an empty list, `tls_require_client_cert: false` would count as auto.
+  if (config.cluster.tlsAllowedNames.length === 0)
+    document.deleteIn(['cluster', 'tls_allowed_names']);
   if (config.ring.mode !== 'observer') return String(document);
   for (const option of describeOptions(serverSection)) {
     const path = option.yamlPath?.split('.') ?? [];

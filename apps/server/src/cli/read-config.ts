@@ -11,12 +11,14 @@ import {
   renderYaml,
 } from '@ml/config';
 import { ringKeyOf } from '@ml/ring/config';
+import { isRecord } from '@ml/runtime';
 import {
   type Fetched,
   isUrl,
   type ProductRequest,
   readConfigFile,
 } from '../config/config-source.ts';
+import { withDependentDefaults } from '../config/dependent-defaults.ts';
 import { configWithoutSecret } from '../config/own-secret.ts';
 import type { RingKnowledge } from '../config/ring-knowledge.ts';
 import { type ServerConfig, serverSection } from '../config/server-config.ts';
@@ -55,8 +57,9 @@ const GOSSIP_PORT = 7946;
 const IN_PRODUCT_FILE = '-product.config, ';
 const HELM_VALUES =
   '-product.config holds Helm values, which lack what the chart sets, so all settings are assumed: give the URL of a distributor';
-const EMPTY_SECRET_FILE =
-  '-secret.file is empty, perhaps from an unset variable: gossip is not secured by it. Give the path of a file, or remove the flag';
+const CLIENT_CERT = 'cluster.tls-require-client-cert';
+const PRINTED_FALSE =
+  'cluster.tls_require_client_cert: false counts as auto in a file that -print.config wrote. To admit any TLS client, remove cluster.tls_allowed_names from the file';
 
 export function readFlags(given: readonly string[]): NodeFlags {
   const argv = rejoinFlags(given);
@@ -141,7 +144,7 @@ export function readConfig(
   const explicit = options.filter(isSet).map(({ flag }) => flag);
 
   // Products have some of our flags, such as -ring.prefix. Their keys stand for those flags only in an observer's printed file, or
-  // an older file would move the product's rings. Its mark is the key values.file_path, which 0.9.0 refused in an observer.
+  // a handwritten file would move the product's rings. Its mark is the key values.file_path, for which an observer has no use.
   const wasPrinted =
     !shared && written.ring.mode === 'observer' && own.below({ yaml: 'values.file_path' }).size > 0;
   const productFlags = new Map([...(wasPrinted ? changedTexts(written) : []), ...flags.foreign]);
@@ -167,6 +170,11 @@ export function readConfig(
   } else if (shared) product = productOf(shared, sources);
   else if (named) product = productOf(named);
 
+  const hasPrintedFalse =
+    written.cluster.tlsRequireClientCert === false &&
+    !flags.texts.has(CLIENT_CERT) &&
+    listsEveryTlsKey(tree);
+  if (hasPrintedFalse) texts.set(CLIENT_CERT, ['auto']);
   const { program, ...loaded } = load({ ...flags, texts });
   const config = configWithoutSecret(loaded, env);
   const ringOptions = explicit.filter((flag) => flag.startsWith('ring.'));
@@ -182,11 +190,10 @@ export function readConfig(
     sources.every(({ usedFlags }) => !usedFlags.has(flag)),
   );
   const skipped = skippedOf(unusedFlags, unknownKeys, known, own);
-  const isSecretEmpty = explicit.includes('secret.file') && config.secret.file === '';
   const warnings = [
     ...skipped.warnings,
     ...given.warnings,
-    ...(isSecretEmpty ? [EMPTY_SECRET_FILE] : []),
+    ...(hasPrintedFalse && config.memberlist.tlsEnabled ? [PRINTED_FALSE] : []),
     ...(chart ? [HELM_VALUES] : []),
     ...explicit
       .filter(
@@ -215,10 +222,15 @@ export function readConfig(
     /\.svc\b/.test(name),
   );
   return {
-    config: product ? beside(product, joining, observes, ringOptions) : config,
+    config: withDependentDefaults(
+      product ? beside(product, joining, observes, ringOptions) : config,
+      explicit,
+      [...flags.texts.keys()],
+    ),
     knowledge: {
       explicit: new Set(ringOptions),
       product,
+      asksForSecret: explicit.includes('secret.file'),
       observesByDefault: observes && !isAskedFor,
       followsData: (observes || config.ring.mode === 'observer') && !namesRing(config, ringOptions),
       isOnKubernetes,
@@ -244,6 +256,13 @@ export function readConfig(
     isPrinted: program.printConfig,
     given: new Set([...explicit, ...texts.keys()]),
   };
+}
+
+/** A file that spells out an empty list of allowed names was printed whole, so its other TLS keys are no choices. */
+function listsEveryTlsKey(tree: unknown): boolean {
+  const cluster = isRecord(tree) ? tree['cluster'] : undefined;
+  const names = isRecord(cluster) ? cluster['tls_allowed_names'] : undefined;
+  return Array.isArray(names) && names.length === 0;
 }
 
 /** The options that differ from their defaults, as their flags would give them. */

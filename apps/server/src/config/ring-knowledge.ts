@@ -9,6 +9,8 @@ export interface RingKnowledge {
   readonly product?: Product | undefined;
   /** This is `ml-server console`: it follows every ring, judges it as `joinRing()` does, and may write values. */
   readonly showsWorkers?: boolean;
+  /** `-secret.file` is given, even if empty, as from an unset variable. */
+  readonly asksForSecret?: boolean;
   /** Setting a `-ring.*` option would turn this observer into a member, so no verdict suggests one. */
   readonly observesByDefault?: boolean;
   /** No option names a ring, so the main ring is the one that takes the product's data. */

@@ -1,4 +1,5 @@
 import { loadConfig } from '@ml/config';
+import { withRingDefaults } from '@ml/ring/config';
 import { isRecord } from '@ml/runtime';
 import { overlaid, type SimConfig, simSection } from '../world/servers/config.ts';
 
@@ -12,7 +13,11 @@ export const CONFIG_BLOCKS: readonly string[] = Object.values(simSection).flatMa
 
 /** The configuration that the trees give, later ones laid over earlier ones. @throws {ConfigError} */
 export function configOf(...trees: readonly ConfigTree[]): SimConfig {
-  return loadConfig(simSection, { yaml: JSON.stringify(trees.reduce(overlaid, {})) });
+  const tree = trees.reduce(overlaid, {});
+  const config = loadConfig(simSection, { yaml: JSON.stringify(tree) });
+  const isSet = (flag: string): boolean =>
+    valueAt(tree, flag.replaceAll('-', '_').split('.')) !== undefined;
+  return { ...config, ring: withRingDefaults(config.ring, isSet) };
 }
 
 /** An error of {@link configOf} without its line, which is that of a merged text that the user does not know. */

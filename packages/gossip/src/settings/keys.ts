@@ -1,6 +1,7 @@
-import type { Network } from '@ml/transport';
+import { type Network, OpenMemberError, type Transport } from '@ml/transport';
+import type { Keyring } from '../wire/encryption.ts';
 
-/** The entry of a list of keys that stands for "not encrypted", while a running cluster turns encryption on or off. */
+/** The entry of a list of keys that stands for "not encrypted": alone in a cluster that is open on purpose, or while a running cluster turns encryption on or off. */
 export const PLAINTEXT = 'plaintext';
 
 const KEY_BYTES: readonly number[] = [16, 24, 32];
@@ -18,7 +19,8 @@ export interface NetworkOptions {
   /**
    * Encrypts HashiCorp's network: AES keys of 16, 24 or 32 bytes in base64, as a list or with commas. The first is used for
    * sending, and all for receiving. `setKeys()` changes them while the member runs. As `Keyring` in memberlist. Default:
-   * none, and anybody who reaches the port can read and write.
+   * none, with which the member starts only on loopback. The word `plaintext` accepts that anybody who reaches the port can
+   * read and write.
    */
   readonly keys?: string | readonly string[] | undefined;
   /**
@@ -70,4 +72,17 @@ export function networkKeysFault({ network, keys }: NetworkOptions): string | un
   return network === 'hashicorp'
     ? keysFault(keys)
     : "keys needs network: 'hashicorp'; dskit's network is secured with secret or tls";
+}
+
+/** The error for a member on HashiCorp's network that strangers could join, unless its keys say so. */
+export function openRefusal(
+  { needsKeys }: Transport,
+  keyring: Keyring | undefined,
+): OpenMemberError | undefined {
+  if (needsKeys !== true || (keyring !== undefined && keyring.isUnset !== true)) return undefined;
+  return new OpenMemberError({
+    laptop: "host: '127.0.0.1'",
+    production: `keys: process.env.CLUSTER_KEYS, the secret of HashiCorp's network; ${ADVICE}`,
+    grafana: `keys: '${PLAINTEXT}'. A member that you assemble takes keyring: createKeyring(keys)`,
+  });
 }

@@ -22,12 +22,12 @@ interface Key {
 
 /**
  * Holds AES keys for `createMemberlist`. They are given as the option `keys` of `joinMemberlist`. Without any, nothing is
- * encrypted until `setKeys`.
+ * encrypted until `setKeys`, and the member starts only on loopback.
  * @throws {GossipConfigError}
  */
-export function createKeyring(keys: string | readonly string[] = PLAINTEXT): Keyring {
+export function createKeyring(keys?: string | readonly string[]): Keyring {
   const keyring = new AesKeyring();
-  keyring.set(keys);
+  if (keys !== undefined) keyring.set(keys);
   return keyring;
 }
 
@@ -35,6 +35,7 @@ class AesKeyring implements Keyring {
   encrypts: boolean = false;
   hasKeys: boolean = false;
   acceptsPlaintext: boolean = true;
+  isUnset: boolean = true;
   #keys: readonly Key[] = [];
   #nonces: Uint8Array = new Uint8Array(0);
 
@@ -43,6 +44,7 @@ class AesKeyring implements Keyring {
     if (fault !== undefined) throw new GossipConfigError([fault]);
     const entries = keyEntries(keys);
     this.#keys = entries.filter((entry) => entry !== PLAINTEXT).map(keyOf);
+    this.isUnset = false;
     this.encrypts = entries[0] !== PLAINTEXT;
     this.hasKeys = this.#keys.length > 0;
     this.acceptsPlaintext = entries.includes(PLAINTEXT);

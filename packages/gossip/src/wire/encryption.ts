@@ -27,6 +27,8 @@ export interface Keyring {
   readonly hasKeys: boolean;
   /** Whether it accepts messages that are not encrypted. */
   readonly acceptsPlaintext: boolean;
+  /** Whether it has been given no keys, not even the word `plaintext`. Default false. */
+  readonly isUnset?: boolean;
   /** Encrypts with the primary key. Returns the nonce, the ciphertext and the tag. */
   seal(plain: Uint8Array, aad: Uint8Array): readonly Uint8Array[];
   /** The reverse of {@link seal}, for its joined parts. Undefined if no key authenticates them. */
