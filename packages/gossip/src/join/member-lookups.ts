@@ -24,17 +24,16 @@ export function memberLookups(given: GivenLookups, runtime: Runtime): SeedLookup
 
 /**
  * Names a seed that is malformed, or that these lookups can never resolve. Without this check, the member would run alone and
- * keep trying. Released programs give `dns`, and are not refused.
+ * keep trying.
  */
 export function seedFault(
   { resolver, dns, resolveHost }: GivenLookups,
   seeds: string | readonly string[],
 ): string | undefined {
-  if (dns) return undefined;
   const malformed = syntaxFault(seeds);
   if (malformed !== undefined || resolver) return malformed;
-  const name = joinEntries(seeds).find(
-    (entry) => isDynamic(entry) || (!resolveHost && parseIp(hostOf(entry)) === undefined),
+  const name = joinEntries(seeds).find((entry) =>
+    isDynamic(entry) ? !dns : !resolveHost && parseIp(hostOf(entry)) === undefined,
   );
   return name && `the seed ${needsResolver(name)}`;
 }

@@ -16,19 +16,10 @@ const verdict = (more: Partial<JoinFacts>): string => {
 };
 
 const HINT = '; a Kubernetes Service needs publishNotReadyAddresses: true';
+const CURE = `; to start a new cluster, list the first member among its own seeds${HINT}`;
 const resolution = { addresses: [], failures: [], notFound: [] };
 
 test.each<[string, Partial<JoinFacts>, string]>([
-  [
-    'a denial and then a failure of DNS',
-    { dnsFailure: 'SERVFAIL', isDnsFailurePartial: true, upMs: 44_999 },
-    `dnsFailure: SERVFAIL${HINT}`,
-  ],
-  [
-    'the same for 45 s',
-    { dnsFailure: 'SERVFAIL', isDnsFailurePartial: true, upMs: 45_000 },
-    `noAddress: SERVFAIL${HINT}`,
-  ],
   ['nothing to join', { entries: [] }, 'alone'],
   ['a second member', { hasPeerState: true }, 'joined'],
   [
@@ -49,7 +40,7 @@ test.each<[string, Partial<JoinFacts>, string]>([
   [
     'no answer of DNS yet, for however long',
     { dnsFailure: 'SERVFAIL', upMs: 600_000 },
-    'dnsFailure: SERVFAIL',
+    `dnsFailure: SERVFAIL${HINT}`,
   ],
   [
     'a name that is not there',
@@ -69,18 +60,18 @@ test.each<[string, Partial<JoinFacts>, string]>([
   [
     'addresses that do not answer',
     { resolution: { ...resolution, addresses: ['10.0.0.1:1'] } },
-    'noAnswer: no member has answered yet at 10.0.0.1:1',
+    `noAnswer: no member has answered yet at 10.0.0.1:1${CURE}`,
   ],
-  ['a plain entry', { entries: ['h:1'] }, `noAnswer: no member has answered yet at h:1${HINT}`],
+  ['a plain entry', { entries: ['h:1'] }, `noAnswer: no member has answered yet at h:1${CURE}`],
   [
     'many addresses',
     { entries: ['a:1', 'b:1', 'c:1', 'd:1', 'e:1', 'f:1'] },
-    `noAnswer: no member has answered yet at a:1, b:1, c:1, d:1, e:1, …${HINT}`,
+    `noAnswer: no member has answered yet at a:1, b:1, c:1, d:1, e:1, …${CURE}`,
   ],
   [
     'a join that was given up',
     { entries: ['h:1'], progress: { type: 'failed', error: new TypeError('refused') } },
-    `noAnswer: no member has answered yet at h:1 (refused)${HINT}`,
+    `noAnswer: no member has answered yet at h:1 (refused)${CURE}`,
   ],
   [
     'only itself',
@@ -88,14 +79,20 @@ test.each<[string, Partial<JoinFacts>, string]>([
     'onlyItself: the join entries lead to this node only; waiting 1 s for others before it counts as the first',
   ],
   [
-    'only itself, and a silent address that DNS no longer lists',
-    {
-      progress: { type: 'answered', count: 1 },
-      resolution: { ...resolution, addresses: ['10.0.0.1:1'] },
-      failures: [{ address: '10.0.0.2:1', error: 'no answer', isSilent: true }],
-      upMs: 15_000,
-    },
+    'only itself, and one silent seed for 45 s',
+    { progress: { type: 'answered', count: 1 }, silentSeed: '10.0.0.2:1', upMs: 45_000 },
     'alone',
+  ],
+  [
+    'another newcomer, while most seeds are silent',
+    {
+      progress: { type: 'answered', count: 2 },
+      hasPeerState: true,
+      silentSeed: '10.0.0.2:1',
+      isCutOff: true,
+      upMs: 600_000,
+    },
+    'noAnswer: the join entries list 10.0.0.2:1, which has not answered yet; most seeds are silent, so a cluster may be hidden behind them: check firewalls, start the seeds, or remove dead ones from the join entries',
   ],
   [
     'only itself, and a failing lookup',

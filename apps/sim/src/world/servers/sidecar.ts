@@ -36,7 +36,7 @@ export class Sidecar {
       runtime: kv.runtime,
       identity: instance,
       key: own.key,
-      client: kv.client(ringCodec),
+      client: kv.ungatedClient(ringCodec),
       tokensStore,
       join: async (tokens, signal) => {
         this.#joined = await joinRing({ ...own, kv, instance, tokensStore: tokens, signal });
