@@ -34,8 +34,8 @@ export interface Answer {
   readonly isHeld: boolean;
   /** An encoded pair with the checkpoint; empty unless the asker's is older. */
   readonly checkpoint: Uint8Array;
-  /** The answer to {@link Question.pausedMs}. Members of 0.7.0 never set it. */
-  readonly hasStoodIn?: boolean;
+  /** The answer to {@link Question.pausedMs}. */
+  readonly hasStoodIn: boolean;
 }
 
 export interface HandoverMessage {
@@ -127,11 +127,7 @@ function writeItem(writer: ProtobufWriter, item: Question | Answer): void {
         .text(3, item.checkpointKey)
         .int64(4, item.checkpointVersion)
         .int64(5, item.pausedMs ?? 0);
-    else
-      writer
-        .bool(2, item.isHeld)
-        .bytes(3, item.checkpoint)
-        .bool(4, item.hasStoodIn === true);
+    else writer.bool(2, item.isHeld).bytes(3, item.checkpoint).bool(4, item.hasStoodIn);
   });
 }
 
@@ -171,5 +167,5 @@ function readAnswer(reader: ProtobufReader): Answer {
     else if (reader.field === 4) hasStoodIn = reader.bool();
     else reader.skip();
   }
-  return { ticket, isHeld, checkpoint, ...(hasStoodIn && { hasStoodIn }) };
+  return { ticket, isHeld, checkpoint, hasStoodIn };
 }
