@@ -58,7 +58,7 @@ export default defineConfig({
     ...(host === undefined ? {} : { socialLinks: [{ icon: 'git', link: host }] }),
     sidebar: [
       section('Start', 'docs', 'README concepts guides/workers guides/troubleshooting'),
-      section('Rings and the store', 'docs/guides', 'assemble tasks codecs'),
+      section('Rings and the store', 'docs/guides', 'assemble tasks replicate codecs'),
       section(
         'Your service',
         'docs/guides',

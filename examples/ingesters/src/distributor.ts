@@ -1,10 +1,8 @@
-import { type JoinedRing, type JoinRingOptions, joinRing, Read, Write } from '@ml/ring';
+import { type JoinedRing, type JoinRingOptions, joinRing, Read, WriteNoExtend } from '@ml/ring';
 import { doBatch, doUntilQuorum } from '@ml/ring/request';
 import type { FastifyInstance } from 'fastify';
 import { keyOf, push, query, SHARD_SIZE } from './entries.ts';
 
-/** Reads also ask the recent members of a shard, until repair has moved their entries. */
-const LOOKBACK_MS = 60_000;
 const LINES = { type: 'array', maxItems: 1000, items: { type: 'string', maxLength: 1000 } };
 
 /** A distributor holds no data: it watches the ring, and calls the ingesters. */
@@ -22,7 +20,7 @@ export async function startDistributor(
     async ({ params: { tenant }, body }) => {
       const entries = body.map((line) => ({ tenant, line }));
       await doBatch(
-        { ring: ring.shuffleShard(tenant, SHARD_SIZE), operation: Write },
+        { ring: ring.shuffleShard(tenant, SHARD_SIZE), operation: WriteNoExtend },
         entries.map(keyOf),
         (ingester, indexes, { signal }) =>
           push(
@@ -37,11 +35,16 @@ export async function startDistributor(
 
   app.get<{ Params: { tenant: string } }>('/logs/:tenant', async ({ params: { tenant } }) => {
     const answers = await doUntilQuorum(
-      ring.shuffleShardWithLookback(tenant, SHARD_SIZE, LOOKBACK_MS).replicationSetFor(Read),
+      ring.shuffleShard(tenant, SHARD_SIZE).replicationSetFor(Read),
       (ingester, { signal }) => query(ingester, tenant, signal),
       { runtime: options.kv.runtime },
     );
     return [...new Set(answers.flat())];
+  });
+
+  app.delete<{ Params: { id: string } }>('/ingesters/:id', async ({ params: { id } }, reply) => {
+    await ingesters.forget(id);
+    return reply.code(204).send();
   });
 
   await ingesters.ready();

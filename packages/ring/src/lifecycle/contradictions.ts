@@ -8,7 +8,7 @@ interface Settings extends LifecyclerConfig {
   readonly excludedZones: readonly string[];
 }
 
-/** Warns of settings of an instance that contradict each other. Released programs run with them, so they are not refused. */
+/** Warns of settings of an instance that contradict each other. They are not refused, as dskit takes them, and a scenario may test them. */
 export function warnOfContradictions(instance: {
   readonly name: string;
   readonly config: Partial<Settings>;
@@ -16,8 +16,8 @@ export function warnOfContradictions(instance: {
   readonly runtime: { readonly log: Pick<Logger, 'warn'> };
 }): void {
   const { name: ring, config, identity, runtime } = instance;
-  const periodMs = effectivePeriodMs(Number(config.heartbeatPeriodMs));
-  const timeoutMs = Number(config.heartbeatTimeoutMs);
+  const periodMs = effectivePeriodMs(config.heartbeatPeriodMs ?? 0);
+  const timeoutMs = config.heartbeatTimeoutMs ?? 0;
   if (timeoutMs > 0 && (periodMs === 0 || periodMs + HEARTBEAT_RESOLUTION_MS > timeoutMs)) {
     runtime.log.warn(
       { ring, periodMs, timeoutMs },
@@ -31,7 +31,7 @@ export function warnOfContradictions(instance: {
       'zone awareness is on, but this instance has no zone: give it one, or replicas may share a zone',
     );
   }
-  if ([config.excludedZones ?? []].flat().includes(zone)) {
+  if (config.excludedZones?.includes(zone)) {
     runtime.log.warn(
       { ring, zone },
       'the zone of this instance is excluded, so it owns no keys: change its zone or the excluded zones',
