@@ -16,7 +16,7 @@ import type { ShutdownOptions } from './shutdown/shutdown.ts';
  * This process as a member of a cluster.
  *
  * A message can hold JSON values, bytes (which arrive as a `Buffer`) and dates, up to 16 MiB. `toJSON` is applied; a `Map`,
- * a `Set` or an `Error` loses its contents, with a warning. The receiver gets a copy, even if it is this member.
+ * a `Set` or an `Error` is refused. The receiver gets a copy, even if it is this member.
  */
 export interface Cluster extends AsyncDisposable {
   /** This member, as the others see it. */
@@ -35,7 +35,7 @@ export interface Cluster extends AsyncDisposable {
    */
   readonly kv: MemberlistKv;
   /**
-   * Membership changes and message losses from now on. Up to 1024 events are buffered for a slow reader. Ends when the
+   * Membership changes and losses from now on. Up to 1024 events are buffered for a slow reader. Ends when the
    * cluster is closed.
    */
   events(options?: {
@@ -102,7 +102,7 @@ export interface Cluster extends AsyncDisposable {
   /**
    * The member that a key belongs to. All members agree on it once membership has converged. When a member joins or
    * leaves, only its own keys move. In a partition, both sides have an owner: good for caches and for routing. For
-   * mutual exclusion use {@link locks}.
+   * mutual exclusion use {@link locks}. Await {@link ready} first: until then, this member may know no other.
    */
   owner(key: string): ClusterMember;
   /** The owner, then the members that would take over the key, up to `count` in all. */
@@ -153,8 +153,8 @@ export interface Cluster extends AsyncDisposable {
    */
   setMeta(meta: Readonly<Record<string, unknown>>): void;
   /**
-   * Resolves when this member has joined its cluster. If an address in `join` is silent and no established member
-   * answers, a member that is among its own seeds waits for 45 seconds, and any other keeps waiting.
+   * Resolves when this member has joined its cluster or counts as the first, and has its copy of the maps. Reads of maps,
+   * sharded maps, {@link ask} and routed requests wait for the join themselves, for up to `kv.joinWaitMs`.
    * @throws {NotReadyInTimeError} after `timeoutMs`, by default a minute; the message says what is missing
    * @throws {KvClosedError} if it leaves or closes first
    */
@@ -171,7 +171,8 @@ export interface Cluster extends AsyncDisposable {
    * Hands this member's keys, counters and cached values to the others. Waits for its running handlers and queued messages,
    * and until a member that stays has all map items. The last member waits up to 15 seconds for replacements that DNS lists.
    * Then tells the others that it leaves. The port stays open until
-   * {@link close}. Never rejects; a second call waits for the first.
+   * {@link close}. A second call waits for the first.
+   * @throws {ClusterOptionsError} when an option is wrong; nothing else makes it reject
    */
   leave(options?: LeaveOptions): Promise<void>;
   /** Stops immediately. Without {@link leave} this looks like a crash to the others. */

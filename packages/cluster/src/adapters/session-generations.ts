@@ -36,7 +36,7 @@ interface GenerationMaps {
 /**
  * `@fastify/session` 11.2 regenerates a session under the same id, with a new generation. A concurrent save of the old
  * generation at another member can win that key. So a regeneration records which generation is current, and that generation
- * keeps a copy under a key of its own. The session also stays under its id, where members of release 0.2.0 look for it.
+ * keeps a copy under a key of its own. The session also stays under its id, which is where a read begins.
  *
  * Call the methods within `SessionMaps.read`, before any write.
  */
@@ -55,7 +55,7 @@ export class Generations {
     if (lineage === undefined || stored === undefined) return sessions;
     const generation = generationOf(stored, id);
     const isCurrent = generation === lineage.current;
-    // A member of release 0.2.0 has regenerated it since. Our copy would undo that.
+    // The record does not know this generation, as after a regeneration that found no room for it. The copy would undo that.
     if (!(isCurrent || lineage.ended.includes(generation) || copies.has(copyKey(id, generation))))
       return sessions;
     const key = copyKey(id, lineage.current);

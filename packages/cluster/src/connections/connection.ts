@@ -60,10 +60,7 @@ export class Connection implements Disposable {
     this.via = dialled.via;
     this.#checkedAt = runtime.clock.now();
     queue.rewind();
-    if (dialled.acknowledges) {
-      this.sendUnnumbered(valueFrame(FRAME.resume, [session, queue.acknowledged]));
-    }
-    this.flush();
+    this.sendUnnumbered(valueFrame(FRAME.resume, [session, queue.acknowledged]));
     void this.#read();
   }
 
@@ -123,11 +120,9 @@ export class Connection implements Disposable {
 
   [Symbol.dispose](): void {
     if (!this.#isOpen) return;
-    const { dialled, queue, runtime } = this.#options;
+    const { dialled, runtime } = this.#options;
     this.#isOpen = false;
     this.#overdueTimer?.[Symbol.dispose]();
-    // A member without acknowledgements cannot detect duplicates, so never resend to it.
-    if (!dialled.acknowledges) queue.acknowledge();
     void closeStream(dialled.stream, runtime.log);
   }
 
@@ -147,7 +142,6 @@ export class Connection implements Disposable {
     dialled.stream.write(bytes).then(
       () => {
         this.#writingBytes -= bytes.length;
-        if (this.#isOpen && !dialled.acknowledges) queue.acknowledge();
         this.#write();
       },
       // Reading fails too.
@@ -179,9 +173,8 @@ export class Connection implements Disposable {
   }
 
   #expectAnswer(): void {
-    const { dialled, runtime } = this.#options;
-    if (!dialled.acknowledges || this.#owedSince !== undefined) return;
-    this.#owedSince = runtime.clock.now();
+    if (this.#owedSince !== undefined) return;
+    this.#owedSince = this.#options.runtime.clock.now();
     if (this.#overdueTimer === undefined) this.#watch();
   }
 

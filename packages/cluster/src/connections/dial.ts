@@ -33,8 +33,6 @@ export interface DialOptions {
 export interface Dialled {
   readonly stream: Stream;
   readonly welcomes: AsyncIterator<readonly unknown[]>;
-  /** Whether the member acknowledges frames. Release f3c18ef does not. */
-  readonly acknowledges: boolean;
   /** The member that relays the connection, if one does. */
   readonly via: string | undefined;
 }
@@ -76,20 +74,19 @@ export async function dial(options: DialOptions, relay?: Endpoint): Promise<Dial
   };
   using _limit = answerLimit?.(onExpired) ?? runtime.timers.after(timeoutMs, onExpired);
   const welcomes = welcomesOf(stream, options.onReverse);
-  const exchange = async (frame: Uint8Array, wanted: string): Promise<readonly unknown[]> => {
+  const exchange = async (frame: Uint8Array, wanted: string): Promise<void> => {
     await stream.write(frame);
     const answer = await welcomes.next();
     if (answer.done === true) throw new TypeError('the connection was closed without an answer');
     const [name] = answer.value;
-    if (name === wanted) return answer.value;
-    throw new WrongMemberError(name, wanted);
+    if (name !== wanted) throw new WrongMemberError(name, wanted);
   };
   try {
     if (relay !== undefined) {
       await exchange(valueFrame(FRAME.relay, [handshake.label, handshake.to]), relay.name);
     }
-    const [, count] = await exchange(handshakeFrame(handshake), handshake.to);
-    return { stream, welcomes, acknowledges: count !== undefined, via: relay?.name };
+    await exchange(handshakeFrame(handshake), handshake.to);
+    return { stream, welcomes, via: relay?.name };
   } catch (error) {
     close();
     // The stream would only report that this side has closed it.

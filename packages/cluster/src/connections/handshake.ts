@@ -2,7 +2,7 @@ import { parseAddress } from '@ml/transport';
 import type { Endpoint } from '../members/endpoint.ts';
 import { FRAME, partsOf, type ReceivedFrame, valueFrame } from './frames.ts';
 
-/** From this version on, frames are numbered and acknowledged. Release f3c18ef sends no version, and ignores it. */
+/** The version of the framing: frames are numbered and acknowledged. */
 const VERSION = 2;
 
 /** What the member that dials says first. */
@@ -20,10 +20,7 @@ export function handshakeFrame({ label, to, from }: Handshake): Uint8Array {
 }
 
 /** @throws {TypeError} when the frame is something else */
-export function handshakeOf({
-  type,
-  body,
-}: ReceivedFrame): Handshake & { readonly isNumbered: boolean } {
+export function handshakeOf({ type, body }: ReceivedFrame): Handshake {
   const [label, to, name, host, port, meta, version] =
     type === FRAME.handshake ? partsOf(body) : [];
   const address = parseAddress(`${String(host).includes(':') ? `[${host}]` : host}:${port}`);
@@ -33,9 +30,10 @@ export function handshakeOf({
     typeof name === 'string' &&
     name !== '' &&
     address !== undefined &&
-    meta instanceof Uint8Array
+    meta instanceof Uint8Array &&
+    typeof version === 'number'
   ) {
-    return { label, to, from: { name, address, meta }, isNumbered: version !== undefined };
+    return { label, to, from: { name, address, meta } };
   }
   throw new TypeError('the first frame is no handshake');
 }

@@ -18,8 +18,6 @@ export class PeerLink {
   readonly outgoing: Outgoing;
   readonly #health: Health;
   incoming: Incoming | undefined;
-  /** Whether its handshake was that of a release which dials back. */
-  canReverse: boolean = false;
   /** False if it has connected, but gossip does not know it yet. */
   isMember: boolean = false;
   /** Gossip accuses it: it may be that only this connection hangs. */

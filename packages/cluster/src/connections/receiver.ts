@@ -6,11 +6,6 @@ import { FRAME, isRoutine, partsOf, type ReceivedFrame, valueFrame, weightOf } f
 /** An acknowledgement follows after this delay or this many bytes, so that one covers many frames. */
 const ACK_DELAY_MS = 500;
 const ACK_BYTES = 256 * 1024;
-/**
- * A sender that wants no acknowledgements gets an answer this often while its frames arrive. Its checks can wait behind a
- * long backlog, and without an answer it would reconnect and lose what is on the way.
- */
-const ANSWER_INTERVAL_MS = 20_000;
 
 /** Stands for an unknown number of lost messages. */
 const MAYBE_LOST: ReceivedFrame = { type: FRAME.lost, body: encodeValue([0], new Uint8Array()) };
@@ -28,8 +23,6 @@ export interface ReceiverOptions {
   /** The id of this member. */
   readonly self: string;
   readonly receipt: Receipt;
-  /** Whether the sender numbers its frames and resends them. Release f3c18ef does not. */
-  readonly isNumbered: boolean;
   /** The sender uses this connection from now on. It may have greeted on several. */
   readonly onChosen: () => void;
   readonly onFrame: (frame: ReceivedFrame) => void;
@@ -47,16 +40,13 @@ export class Receiver implements Disposable {
 
   constructor(options: ReceiverOptions) {
     this.#options = options;
-    // Each of its connections is a session of its own.
-    if (!options.isNumbered) this.#resume((options.receipt.session ?? 0) + 1, 0);
   }
 
   /** @throws when the frame is malformed */
   take(frame: ReceivedFrame): void {
-    const { receipt, onFrame, isNumbered } = this.#options;
+    const { receipt, onFrame } = this.#options;
     switch (frame.type) {
       case FRAME.packet:
-        if (!isNumbered) this.answerSoon();
         onFrame(frame);
         return;
       case FRAME.check:
@@ -75,14 +65,12 @@ export class Receiver implements Disposable {
     if (isNew) receipt.count = this.#next;
     if (this.#unansweredBytes >= ACK_BYTES) this.#answer();
     else if (!isRoutine(frame.type, frame.body[0])) this.answerSoon();
-    if (isNew || !isNumbered) onFrame(frame);
+    if (isNew) onFrame(frame);
   }
 
   /** Shows the sender that the connection works, even in the middle of a large frame. */
   answerSoon(): void {
-    const { runtime, isNumbered } = this.#options;
-    const delayMs = isNumbered ? ACK_DELAY_MS : ANSWER_INTERVAL_MS;
-    this.#answerTimer ??= runtime.timers.after(delayMs, () => {
+    this.#answerTimer ??= this.#options.runtime.timers.after(ACK_DELAY_MS, () => {
       this.#answerTimer = undefined;
       this.#answer();
     });

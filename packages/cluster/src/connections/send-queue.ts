@@ -83,8 +83,8 @@ export class SendQueue {
     this.#firstUnwritten = Math.max(this.#firstUnwritten, this.#next);
   }
 
-  /** The member has the first `count` frames. Default: all that were written. */
-  acknowledge(count: number = this.#next): void {
+  /** The member has the first `count` frames. */
+  acknowledge(count: number): void {
     const released = Math.min(count, this.#next) - this.#acknowledged;
     if (!(released > 0)) return;
     for (const frame of this.#frames.splice(0, released)) this.#bytes -= weightOf(frame);

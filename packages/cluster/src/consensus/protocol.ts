@@ -29,7 +29,7 @@ interface PayloadCodec {
 /** For an application whose payloads have another form on the wire. */
 export type PayloadCodecs = Readonly<Record<keyof PayloadChecks, PayloadCodec>>;
 
-/** The fields that have another name on the wire. Those names are part of released formats. */
+/** The fields that have another name on the wire. Those names are part of the wire format. */
 const WIRE_FIELDS = {
   incarnation: 'life',
   configuration: 'roll',

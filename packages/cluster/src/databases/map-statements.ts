@@ -59,7 +59,7 @@ export interface MapStatements {
   readonly prune: readonly string[];
 }
 
-/** Dropped values are rows of another label, which earlier releases ignore, and which needs no new table. */
+/** Dropped values are rows of another label, which needs no new table. */
 export function droppedLabel(label: string, batch: string): string {
   return `${label}\ndropped ${batch}`;
 }
@@ -87,7 +87,7 @@ export function mapStatements(
       stamp = excluded.stamp, rank = excluded.rank, expires = excluded.expires, saved = excluded.saved,
       data = excluded.data
     WHERE (excluded.stamp, excluded.rank) >= (r.stamp, r.rank)`;
-  // A row of the table of keys, so that release 0.1.0 and roles that cannot create tables need no new schema.
+  // A row of the table of keys, so that roles that cannot create tables need no new schema.
   const checkpoint = `$1 || ${lineFeed} || 'checkpoint'`;
   const wanted = 'saved >= CAST($4 AS bigint)';
   // Without statistics, PostgreSQL would take `label = $1` for rare, and sort all remaining rows for each page.

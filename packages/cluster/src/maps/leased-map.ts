@@ -1,5 +1,4 @@
-import { MapValueError } from '../errors.ts';
-import { isKey } from './map-handle.ts';
+import { checkKey } from '../arguments.ts';
 import type { MapReplica } from './replica.ts';
 
 /**
@@ -27,7 +26,7 @@ export class LeasedMap<T> {
 
   /** 0 if the key has no value. */
   leftMs(key: string): number {
-    return this.#replica.leftMs(this.#name, String(key));
+    return this.#replica.leftMs(this.#name, key);
   }
 
   keys(): string[] {
@@ -36,31 +35,32 @@ export class LeasedMap<T> {
 
   /** Writes at once, and resolves when that is committed. @throws {MapValueError} @throws {MapLimitError} */
   set(key: string, json: string, ttlMs: number): Promise<unknown> {
-    if (!isKey(key)) throw new MapValueError(`the key is ${typeof key}; use a string`);
-    this.#replica.set({ map: this.#name, key: String(key) }, json, Math.ceil(ttlMs));
-    return this.#replica.committed(this.#name, String(key));
+    checkKey(key);
+    this.#replica.set({ map: this.#name, key }, json, Math.ceil(ttlMs));
+    return this.#replica.committed(this.#name, key);
   }
 
   /** As {@link set}. */
-  delete(key: string): Promise<unknown> | undefined {
-    if (!isKey(key)) return undefined;
-    this.#replica.delete({ map: this.#name, key: String(key) });
-    return this.#replica.committed(this.#name, String(key));
+  delete(key: string): Promise<unknown> {
+    checkKey(key);
+    this.#replica.delete({ map: this.#name, key });
+    return this.#replica.committed(this.#name, key);
   }
 
   /** Commits the value of a key as it is here, although another member may have written it. Undefined if there is none. */
   recommit(key: string): Promise<unknown> | undefined {
     if (!this.has(key)) return undefined;
     this.touch(key, this.leftMs(key));
-    return this.#replica.committed(this.#name, String(key));
+    return this.#replica.committed(this.#name, key);
   }
 
   /** Needs no lease, because a touch loses to every write that this member has missed. */
   touch(key: string, ttlMs: number): void {
-    if (isKey(key)) this.#replica.touch(this.#name, String(key), Math.ceil(ttlMs));
+    this.#replica.touch(this.#name, key, Math.ceil(ttlMs));
   }
 
   #jsonOf(key: string): string | undefined {
-    return isKey(key) ? this.#replica.get(this.#name, String(key)) : undefined;
+    checkKey(key);
+    return this.#replica.get(this.#name, key);
   }
 }

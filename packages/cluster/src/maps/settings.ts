@@ -23,7 +23,7 @@ export interface MapSettings {
    * `memory.maxBytes`, the map with the most drops its oldest, with a warning. Default 256 MiB, at most 1 GiB.
    */
   readonly maxTombstoneBytes: number;
-  /** How long a read waits for a new member to catch up before it rejects. Default: not set, which means 30 s, and longer while a member is busy. */
+  /** How long a read waits for a new member to catch up before it rejects. Default: not set, which means 30 s from the join, and longer while a member is busy. */
   readonly loadTimeoutMs: number;
 }
 

@@ -1,4 +1,5 @@
-import { checkOptions, isRecord, type Logger } from '@ml/runtime';
+import { optionRules } from '@ml/runtime';
+import { checkStopOptions } from '../arguments.ts';
 
 /** As long as a request may take by default, so that no such caller is still waiting afterwards. */
 const DEFAULT_TIMEOUT_MS = 5000;
@@ -13,13 +14,11 @@ export interface LeaveOptions {
   readonly timeoutMs?: number | undefined;
 }
 
-/** The timeout of a leave. Never throws: a process that is shutting down should leave in any case. */
-export function leaveLimitMs(options: LeaveOptions | undefined, log: Logger): number {
-  // As a signal listener, `leave` gets the name of the signal.
-  if (!isRecord(options)) return DEFAULT_TIMEOUT_MS;
-  checkOptions<LeaveOptions>('leave', options, { timeoutMs: true });
-  const { timeoutMs = DEFAULT_TIMEOUT_MS } = options;
-  if (typeof timeoutMs === 'number' && timeoutMs >= 0) return timeoutMs || Infinity;
-  log.warn({ timeoutMs }, 'leave: timeoutMs must be a number from 0 up; using the default');
-  return DEFAULT_TIMEOUT_MS;
+/** @throws {ClusterOptionsError} */
+export function checkLeaveOptions(given: LeaveOptions | undefined): LeaveOptions {
+  return checkStopOptions('leave', given, { timeoutMs: optionRules.nonNegative });
+}
+
+export function leaveLimitMs({ timeoutMs = DEFAULT_TIMEOUT_MS }: LeaveOptions): number {
+  return timeoutMs || Infinity;
 }

@@ -43,10 +43,9 @@ export class PendingRequests {
     topic: string,
     options?: FeatureRequestOptions,
   ): Promise<unknown> {
-    const given = options?.timeoutMs ?? undefined;
+    const given = options?.timeoutMs;
     const isDefault = given === undefined;
-    // JavaScript callers pass strings from the environment.
-    const timeoutMs = Number(given ?? options?.defaultTimeoutMs ?? DEFAULT_TIMEOUT_MS);
+    const timeoutMs = given ?? options?.defaultTimeoutMs ?? DEFAULT_TIMEOUT_MS;
     const limitMs = timeoutMs > 0 ? timeoutMs : Infinity;
     const now = this.#runtime.clock.now();
     const deadline = (isDefault ? this.#progress.now(now) : now) + limitMs;

@@ -246,8 +246,8 @@ function withUnknownOutcome(error: unknown): unknown {
 }
 
 /**
- * A key as its owner will read it. Programs in JavaScript pass numbers too. A lone surrogate or a leading byte order mark
- * would not survive the UTF-8 of older members, so they are escaped.
+ * A key as its owner will read it. The libraries behind the adapters allow numbers too. A lone surrogate or a leading byte order
+ * mark is escaped, since UTF-8 may lose it. All members must do so alike.
  */
 export function wireKey(key: unknown): string {
   const text = String(key);

@@ -1,5 +1,5 @@
 import { kindOf, type OptionRules, optionRules } from '@ml/runtime';
-import { checkRules, TIMEOUT_RULE, TTL_RULE } from '../arguments.ts';
+import { checkKey, checkRules, MAX_BYTES_RULE, TIMEOUT_RULE, TTL_RULE } from '../arguments.ts';
 import {
   describeIssues,
   isStandardSchema,
@@ -24,7 +24,7 @@ const MAX_NAME_LENGTH = 200;
 const RULES: OptionRules<ShardedMapOptions> = {
   schema: [isStandardSchema, "a Standard Schema, such as zod's"],
   backups: optionRules.integer(0, 4),
-  maxBytes: optionRules.integer(1, Number.MAX_SAFE_INTEGER),
+  maxBytes: MAX_BYTES_RULE,
   evict: optionRules.boolean,
   timeoutMs: TIMEOUT_RULE,
 };
@@ -84,11 +84,11 @@ class ShardedHandle<T> implements ShardedMap<T> {
 
   async get(key: string, options?: ShardedCallOptions): Promise<T | undefined> {
     // The map gives back what it was given.
-    return (await this.#clientFor(options).get(idOf(key))) as T | undefined;
+    return (await this.#checkedClient('get', options).get(idOf(key))) as T | undefined;
   }
 
   async has(key: string, options?: ShardedCallOptions): Promise<boolean> {
-    return await this.#clientFor(options).has(idOf(key));
+    return await this.#checkedClient('has', options).has(idOf(key));
   }
 
   async set(
@@ -125,11 +125,11 @@ class ShardedHandle<T> implements ShardedMap<T> {
   }
 
   async take(key: string, options?: ShardedCallOptions): Promise<T | undefined> {
-    return (await this.#clientFor(options).take(idOf(key))) as T | undefined;
+    return (await this.#checkedClient('take', options).take(idOf(key))) as T | undefined;
   }
 
   async delete(key: string, options?: ShardedCallOptions): Promise<boolean> {
-    return await this.#clientFor(options).delete(idOf(key));
+    return await this.#checkedClient('delete', options).delete(idOf(key));
   }
 
   async increment(
@@ -154,7 +154,7 @@ class ShardedHandle<T> implements ShardedMap<T> {
     if (typeof load !== 'function')
       throw new ClusterOptionsError(`shardedMap.fill: load is ${kindOf(load)}; pass a function`);
     const id = idOf(key);
-    const read = (): Promise<T | undefined> => this.get(key, options);
+    const read = (): Promise<T | undefined> => this.get(key, { timeoutMs: options.timeoutMs });
     const make = async (): Promise<T | undefined> => {
       const made = await load();
       return made === undefined ? made : await this.#validated(id, made);
@@ -174,14 +174,16 @@ class ShardedHandle<T> implements ShardedMap<T> {
   }
 
   async clear(options?: ShardedCallOptions): Promise<void> {
-    await this.#clientFor(options).clear();
+    await this.#checkedClient('clear', options).clear();
   }
 
-  /** Reads only the timeout: as a callback of `Array.map`, a method gets an index in place of its options. */
+  #checkedClient(method: string, options: ShardedCallOptions | undefined): ShardedClient {
+    if (options !== undefined) checkRules(`shardedMap.${method}`, options, CALL_RULES);
+    return this.#clientFor(options);
+  }
+
   #clientFor(options: ShardedCallOptions | undefined): ShardedClient {
-    const timeoutMs = options?.timeoutMs;
-    if (timeoutMs !== undefined) checkRules('shardedMap', { timeoutMs }, CALL_RULES);
-    return this.#client.withTimeout(timeoutMs);
+    return this.#client.withTimeout(options?.timeoutMs);
   }
 
   /** A promise only if the schema is asynchronous, so that other writes keep the order of their calls. */
@@ -215,9 +217,7 @@ function restorerOf(output: unknown, input: unknown): WriteConditions['amend'] {
   }
 }
 
-/** Numeric ids count as their strings. Anything else would make all such callers share one key. */
-function idOf(key: unknown): string {
-  if (typeof key === 'string' || typeof key === 'number' || typeof key === 'bigint')
-    return wireKey(key);
-  throw new MapValueError(`the key is ${kindOf(key)}; use a string`);
+function idOf(key: string): string {
+  checkKey(key);
+  return wireKey(key);
 }

@@ -1,8 +1,7 @@
-import { checkOptions, kindOf } from '@ml/runtime';
+import { optionRules } from '@ml/runtime';
 import type { Adapter } from 'socket.io-adapter';
 import type { Cluster } from '../../api.ts';
-import { checkObject } from '../../arguments.ts';
-import { ClusterOptionsError } from '../../errors.ts';
+import { checkRules } from '../../arguments.ts';
 import { contextOf } from '../../peers/context.ts';
 import { Hub } from './hub.ts';
 import { type Namespace, NamespaceAdapter } from './namespace-adapter.ts';
@@ -32,11 +31,7 @@ export function socketIoAdapter(
   options: SocketIoAdapterOptions = {},
 ): typeof Adapter {
   const context = contextOf(cluster, 'socketIoAdapter');
-  checkOptions('socketIoAdapter', options, { name: true });
-  checkObject('socketIoAdapter', options);
-  if (typeof options.name === 'object' || typeof options.name === 'function') {
-    throw new ClusterOptionsError(`socketIoAdapter: name is ${kindOf(options.name)}; use a string`);
-  }
+  checkRules('socketIoAdapter', options, { name: optionRules.string });
   const topic = options.name === undefined ? TOPIC : `${TOPIC}/${options.name}`;
   const hubs = [new Hub(context, topic)];
   const hubOf = ({ server }: Namespace): Hub => {

@@ -173,8 +173,8 @@ export class Followers {
   /**
    * Whether the latest entry is committed once this follower has it. It is an entry of this term, and the leader has it, so
    * this is the majority that the leader would count on the answer. Any later leader needs the vote of one of the two, and
-   * both refuse a candidate without the entry. A follower that does not send `canCommit` may run a version that would take
-   * the commit without checking that the configuration names its incarnation.
+   * both refuse a candidate without the entry. A follower sends `canCommit` to say that it checks, before it takes the
+   * commit, that the configuration names its incarnation.
    */
   #commitsAt({ member, canCommit }: Follower): boolean {
     const { options } = this.#context;

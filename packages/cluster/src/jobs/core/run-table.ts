@@ -22,7 +22,7 @@ export interface TableChange {
   readonly pruned: readonly (RunId & { readonly from?: number })[];
   /** The end of what is forgotten of jobs that have no records left. */
   readonly floor: number;
-  /** All of that. Release 5e3f288d knows only `floor`, which then stands for the time from 1970. */
+  /** All of that. If it is absent, `floor` stands for the time from 1970. */
   readonly floors?: readonly Range[];
 }
 

@@ -6,7 +6,7 @@ export const TICK_MS = 400;
 export const HANG_TIMEOUT_MS = 6000;
 /** The hang timeout grows up to this when other members lag too. Also the timeout of a handshake with a busy member. */
 export const MAX_HANG_TIMEOUT_MS = 30_000;
-/** Below the 1.8 s of silence after which any release declares a member dead, so that a lease delays no detection. */
+/** Below the 1.8 s of silence after which gossip declares a member dead, so that a lease delays no detection. */
 export const MIN_LEASE_MS = 1500;
 /** A peer that has not answered a lease request by then is late. A reset of its connection would have arrived too. */
 export const ANSWER_MS = 100;

@@ -19,7 +19,7 @@ export const HASH_RANGE: number = 2 ** 52;
 const WORD = 2 ** 32;
 
 /**
- * Last write wins. Ties are broken as in `LwwMap`, so that members of version 1 agree: a delete wins, then the larger
+ * Last write wins. All members break ties alike: a delete wins, then the larger
  * JSON text. The TTL comes last, because their copy of an item has none.
  */
 export function supersedes(theirs: Item, ours: Item): boolean {

@@ -23,7 +23,7 @@ const MAX_PAST = 256;
 const isTimeline = tuple(text, finite, finite);
 const isLineage = shape({ current: isTimeline, past: list(isTimeline), hasSiblings: flag });
 
-/** Earlier releases send and store none. @throws {TypeError} when the data is something else */
+/** Undefined if there is none, as without persistence. @throws {TypeError} when the data is something else */
 export function lineageOf(data: unknown): Lineage | undefined {
   if (data === undefined || data === null) return undefined;
   const { current, past, hasSiblings } = Object(data);

@@ -147,7 +147,7 @@ export class Admission {
     const { lineage } = provenance;
     const loaded = [...states.values()].filter((each) => each.isReconciled || each.isRestored);
     return {
-      lineage: loaded.every(({ keepsLineage }) => keepsLineage) ? lineage : undefined,
+      lineage,
       history: provenance.read(),
       isBlank: provenance.isBlank,
       knowsKey:

@@ -6,7 +6,7 @@ import { LineageError, mayJoin, warnIfUnrelated } from './lineage-rules.ts';
 import type { Parts } from './parts.ts';
 import type { SaverState } from './savers.ts';
 
-/** Body and answer: an {@link Introduction}. Members without persistence and releases up to 0.2.0 have no handler for it. */
+/** Body and answer: an {@link Introduction}. A member without persistence has no handler for it. */
 const TOPIC = '@ml/persist/1/lineage';
 
 interface Introduction {

@@ -23,7 +23,7 @@ export interface StoredSide {
 
 /** The running cluster. */
 export interface ClusterSide {
-  /** Undefined while members of an earlier release save, and if no member ever has. */
+  /** Undefined if no member has ever saved. */
   readonly lineage: Lineage | undefined;
   readonly history: History;
   /** It has never held an item. */
