@@ -1,14 +1,14 @@
 import { fastify } from 'fastify';
 import { expect, test } from 'vitest';
-import { type ChangePolicy, guardChanges } from '../../src/http/guard.ts';
+import { type AccessPolicy, guardAccess } from '../../src/http/guard.ts';
 
 async function statusOf(
-  policy: Partial<ChangePolicy>,
+  policy: Partial<AccessPolicy>,
   authorization?: string,
   method: 'POST' | 'DELETE' | 'GET' = 'POST',
 ): Promise<number> {
   const app = fastify();
-  guardChanges(app, { allowedHosts: [], ...policy });
+  guardAccess(app, { allowedHosts: [], ...policy });
   app.route({ method: ['GET', 'POST', 'DELETE'], url: '/', handler: async () => 'done' });
   const headers = authorization === undefined ? {} : { authorization };
   return (await app.inject({ method, url: '/', headers })).statusCode;
@@ -41,7 +41,7 @@ test.each([
   ['the page /ring, for which the browser has to ask', '/ring', 'Basic'],
 ])('a change without a token is answered as fits %s', async (_whom, url, scheme) => {
   const app = fastify();
-  guardChanges(app, { allowedHosts: [], token });
+  guardAccess(app, { allowedHosts: [], token });
   app.post(url, async () => 'done');
   const { statusCode, headers } = await app.inject({ method: 'POST', url });
   expect(statusCode).toBe(401);

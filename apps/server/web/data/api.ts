@@ -1,3 +1,4 @@
+import { type Signal, signal } from '@preact/signals';
 import type { Problem } from '../../src/contract/schema/common.ts';
 import { decodeTokens, type TokenTable } from '../../src/verdicts/plan/token-table.ts';
 import { ROOT } from '../root.ts';
@@ -16,21 +17,39 @@ type Query = Readonly<Record<string, string | number | undefined>>;
 
 /** Reads JSON from the API. @throws {ApiError} */
 export async function read<T>(path: string, query: Query = {}, signal?: AbortSignal): Promise<T> {
-  return await answerOf(await request(urlOf(path, query), signal && { signal }));
+  return await answerOf(await open(urlOf(path, query), signal));
+}
+
+/** Starts to read an answer, with the admin token if there is one. @throws {ApiError} */
+export async function open(url: string, signal?: AbortSignal): Promise<Response> {
+  const token = adminToken.peek();
+  const headers = new Headers(token === '' ? [] : [['authorization', `Bearer ${token}`]]);
+  return await request(url, { headers, signal: signal ?? null });
+}
+
+/** Whether the node wants its admin token for a request. */
+export function needsToken(error: unknown): boolean {
+  return error instanceof ApiError && error.problem.status === 401;
+}
+
+/** Keeps a token for all further requests, if the node takes it. @throws {ApiError} */
+export async function unlock(token: string): Promise<void> {
+  await request(urlOf('status/config/diff'), { headers: { authorization: `Bearer ${token}` } });
+  adminToken.value = token;
 }
 
 /** A change that the browser has not sent by then never will be, so it cannot replace a newer one later. */
 const REQUEST_LIMIT_MS = 10_000;
 
 /** The last token that the node has taken. It is gone when the page is closed. */
-let takenToken = '';
+export const adminToken: Signal<string> = signal('');
 
 /**
  * Asks the node to change something.
  * @param token what is in the file of `-server.admin-token-file`. Default: the one that the node took last.
  * @throws {ApiError}
  */
-export async function send<T>(path: string, body: unknown, token = takenToken): Promise<T> {
+export async function send<T>(path: string, body: unknown, token = adminToken.peek()): Promise<T> {
   return await change('POST', path, JSON.stringify(body), token);
 }
 
@@ -39,7 +58,7 @@ export async function change<T>(
   method: 'POST' | 'PUT' | 'DELETE',
   path: string,
   body: string | undefined,
-  token = takenToken,
+  token = adminToken.peek(),
 ): Promise<T> {
   const headers = new Headers({ 'content-type': 'application/json' });
   if (token !== '') headers.set('authorization', `Bearer ${token}`);
@@ -59,7 +78,7 @@ export async function change<T>(
       next: 'Check it, and try again.',
     });
   });
-  takenToken = token;
+  adminToken.value = token;
   return await answerOf(response);
 }
 

@@ -1,7 +1,7 @@
 import { computed, effect, type ReadonlySignal, signal } from '@preact/signals';
 import type { TasksView } from '../../src/contract/schema/tasks.ts';
 import { address, chosenRing } from '../address.ts';
-import { ApiError, read } from './api.ts';
+import { ApiError, needsToken, read } from './api.ts';
 import { live } from './live.ts';
 
 export const TASKS_PER_PAGE = 50;
@@ -12,6 +12,7 @@ interface Answer {
   readonly view: TasksView | undefined;
   /** Why the last request has failed. */
   readonly problem?: string;
+  readonly isLocked?: boolean;
 }
 
 const answer = signal<Answer | undefined>(undefined);
@@ -27,12 +28,15 @@ export const tasks: {
   /** `undefined` for a ring without tasks. */
   readonly view: ReadonlySignal<TasksView | undefined>;
   readonly problem: ReadonlySignal<string | undefined>;
+  /** Whether the node wants its admin token for them. */
+  readonly isLocked: ReadonlySignal<boolean>;
   readonly isLoading: ReadonlySignal<boolean>;
   readonly search: ReadonlySignal<string>;
   readonly offset: ReadonlySignal<number>;
 } = {
   view: computed(() => (current.value?.view?.hasTasks ? current.value.view : undefined)),
   problem: computed(() => current.value?.problem),
+  isLocked: computed(() => current.value?.isLocked === true),
   isLoading: computed(() => ring.value !== undefined && current.value === undefined),
   search: computed(() => address.value.choices.get('task') ?? ''),
   offset: computed(() => Number(/^\d{1,9}$/.exec(address.value.choices.get('skip') ?? '') ?? 0)),
@@ -56,7 +60,12 @@ export function followTasks(): void {
       } catch (error) {
         if (stop.signal.aborted) return;
         const problem = error instanceof ApiError ? error.message : 'The node does not answer.';
-        answer.value = { ring: name, view: current.peek()?.view, problem };
+        answer.value = {
+          ring: name,
+          view: current.peek()?.view,
+          problem,
+          isLocked: needsToken(error),
+        };
       }
       setTimeout(() => void load(), REFRESH_MS);
     };

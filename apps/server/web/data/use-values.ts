@@ -1,7 +1,8 @@
 import { useEffect, useState } from 'preact/hooks';
 import type { JsonValue } from '../../src/contract/schema/values.ts';
-import { ApiError, read, urlOf } from './api.ts';
+import { ApiError, adminToken, needsToken, read, urlOf } from './api.ts';
 import { readStream } from './stream.ts';
+import { readStreamWithToken } from './token-stream.ts';
 
 /** A burst of changes is drawn once. */
 const DRAW_MS = 100;
@@ -11,12 +12,19 @@ export interface LiveValues {
   readonly texts: ReadonlyMap<string, string> | undefined;
   /** Why they are not live; empty if they are. */
   readonly problem: string;
+  /** Whether the node wants its admin token for them. */
+  readonly isLocked: boolean;
 }
+
+type Refusal = Omit<LiveValues, 'texts'>;
+
+const LIVE: Refusal = { problem: '', isLocked: false };
 
 /** The plain values of the node, as its event stream reports them. */
 export function useValues(): LiveValues {
   const [texts, setTexts] = useState<LiveValues['texts']>();
-  const [problem, complain] = useState('');
+  const [refusal, complain] = useState(LIVE);
+  const token = adminToken.value;
   useEffect(() => {
     const stop = new AbortController();
     let all = new Map<string, string>();
@@ -45,7 +53,7 @@ export function useValues(): LiveValues {
       },
       synced: () => {
         isSynced = true;
-        complain('');
+        complain(LIVE);
         setTexts(new Map(all));
       },
       error: () => {
@@ -53,21 +61,24 @@ export function useValues(): LiveValues {
         void whyRefused().then((reason) => isSynced || complain(reason));
       },
     };
-    readStream(urlOf('kv-events'), handlers, stop.signal);
+    (token === '' ? readStream : readStreamWithToken)(urlOf('kv-events'), handlers, stop.signal);
     return () => {
       stop.abort();
       clearTimeout(draw);
     };
-  }, []);
-  return { texts, problem };
+  }, [token]);
+  return { texts, ...refusal };
 }
 
 /** An EventSource does not show the answer, so this asks for a list that is always empty. */
-async function whyRefused(): Promise<string> {
+async function whyRefused(): Promise<Refusal> {
   try {
     await read('kv', { prefix: '\n' });
-    return 'The node has refused or ended the stream of changes. It may have too many watchers.';
+    const problem =
+      'The node has refused or ended the stream of changes. It may have too many watchers.';
+    return { problem, isLocked: false };
   } catch (error) {
-    return error instanceof ApiError ? error.problem.detail : 'The node does not answer.';
+    const problem = error instanceof ApiError ? error.problem.detail : 'The node does not answer.';
+    return { problem, isLocked: needsToken(error) };
   }
 }

@@ -3,10 +3,11 @@ import { useEffect, useState } from 'preact/hooks';
 import { byteSize, grouped } from '../../src/contract/format.ts';
 import type { StoreEntry, StoreValue } from '../../src/contract/schema/store.ts';
 import { address, linkTo } from '../address.ts';
-import { ApiError, read } from '../data/api.ts';
+import { ApiError, adminToken, needsToken, read } from '../data/api.ts';
 import { useAnswer } from '../data/use-answer.ts';
 import { Ago } from '../parts/ago.tsx';
 import { JsonValue } from '../parts/json-value.tsx';
+import { Unlock } from '../parts/unlock.tsx';
 import { ROOT } from '../root.ts';
 
 const REFRESH_MS = 5000;
@@ -80,15 +81,18 @@ function Value({
   readonly version: number | undefined;
 }): JSX.Element {
   const [value, set] = useState<StoreValue | undefined>();
-  const [problem, complain] = useState('');
+  const [refusal, complain] = useState<ApiError>();
+  const problem = refusal?.problem.detail ?? '';
   useEffect(() => {
     const stop = new AbortController();
+    complain(undefined);
     read<StoreValue>(`store/${encodeURIComponent(name)}`, {}, stop.signal).then(
       set,
-      (error: unknown) => error instanceof ApiError && complain(error.problem.detail),
+      (error: unknown) => error instanceof ApiError && complain(error),
     );
     return () => stop.abort();
-  }, [name, version]);
+  }, [name, version, adminToken.value]);
+  if (needsToken(refusal)) return <Unlock what="values" />;
   return (
     <div class="card">
       <div class="card-head underlined wrap">

@@ -14,6 +14,7 @@ import { goTo, instanceLink, linkTo } from '../address.ts';
 import { TASKS_PER_PAGE, tasks } from '../data/tasks.ts';
 import { TASK_TONES } from '../model/tones.ts';
 import { Pill } from '../parts/pill.tsx';
+import { Unlock } from '../parts/unlock.tsx';
 import { Overview } from './overview.tsx';
 import type { ViewProps } from './view.ts';
 
@@ -21,6 +22,14 @@ import type { ViewProps } from './view.ts';
 export function TasksOrReplicas({ snapshot }: ViewProps): JSX.Element {
   const [view, problem] = [tasks.view.value, tasks.problem.value];
   if (tasks.isLoading.value) return <p class="waiting">Asking the members …</p>;
+  if (tasks.isLocked.value) {
+    return (
+      <div class="grid">
+        <Overview snapshot={snapshot} />
+        <Unlock what="tasks" />
+      </div>
+    );
+  }
   if (view === undefined) return <Overview snapshot={snapshot} />;
   const verdict = problem === undefined ? tasksVerdict(view) : 'Unknown';
   return (

@@ -3,6 +3,7 @@ import { useMemo, useState } from 'preact/hooks';
 import { count, grouped } from '../../src/contract/format.ts';
 import { address, goTo, linkTo } from '../address.ts';
 import { useValues } from '../data/use-values.ts';
+import { Unlock } from '../parts/unlock.tsx';
 import { ValueEditor } from '../parts/value-editor.tsx';
 
 const MAX_ROWS = 200;
@@ -10,7 +11,7 @@ const MAX_PREVIEW = 120;
 
 /** The plain values, live, and an editor for one of them. */
 export function ValuesPage(): JSX.Element {
-  const { texts, problem } = useValues();
+  const { texts, problem, isLocked } = useValues();
   const [search, setSearch] = useState('');
   const chosen = address.value.choices.get('k') ?? undefined;
   const found = useMemo(() => {
@@ -19,6 +20,7 @@ export function ValuesPage(): JSX.Element {
       .filter((entry) => entry.some((text) => text.toLowerCase().includes(wanted)))
       .sort(([a], [b]) => (a < b ? -1 : 1));
   }, [texts, search]);
+  if (isLocked) return <Unlock what="values" />;
   if (texts === undefined) return <p class="waiting">{problem || 'Reading the values …'}</p>;
   return (
     <section class="grid halves values">

@@ -151,7 +151,7 @@ function partitionTable(partitions: readonly PartitionView[]): string {
 function troubleLines(cluster: ClusterView): readonly string[] {
   const { product, action, now } = cluster;
   const { causes, issues } = findingsOf(cluster);
-  // Nodes up to release 0.6.0 name no action.
+  // The one action replaces the advice of each line.
   const line = (text: string | undefined, advice?: string): readonly string[] =>
     text === undefined ? [] : [`! ${text}`, ...(advice && !action ? [`  ${advice}`] : [])];
   const lost = lostWords(product);

@@ -86,7 +86,7 @@ export const TOKENS_TEXT =
 // ---- POST /forget ----
 
 export const forgetRequestSchema = z
-  .object({
+  .strictObject({
     ring: z.string().optional().describe('Default: the ring of this node.'),
     ids: z.array(z.string()).min(1).max(10_000),
     force: z

@@ -1,14 +1,12 @@
 import { isRecord } from '@ml/runtime';
 import type { FastifyReply, FastifyRequest } from 'fastify';
-import * as z from 'zod';
+import type * as z from 'zod';
 import { ProblemError } from '../../contract/problem.ts';
 import type { ClusterWatch } from '../../watch/cluster-watch.ts';
 import type { HttpContext } from '../context.ts';
+import { parameterProblem } from '../form.ts';
 import type { EventFeeds } from './event-feed.ts';
 import type { TaskSurveys } from './task-surveys.ts';
-
-/** The optional parameters for which an empty value is an error. For all others it means the default. */
-export const refusesEmpty: z.core.$ZodRegistry<undefined> = z.registry();
 
 /** What an endpoint answers that is not JSON. */
 export interface OtherContent {
@@ -66,7 +64,7 @@ export function endpoint<Q extends z.ZodObject, B extends z.ZodType = z.ZodType>
     ...rest,
     handle: (sources, request, reply) =>
       run({
-        query: parse(spec.query, givenOf(spec.query, request.query), 'The parameters'),
+        query: parseQuery(spec.query, request.query),
         body: spec.body && parse(spec.body, request.body, 'The body'),
         rest: restOf(request.params),
         request,
@@ -76,14 +74,19 @@ export function endpoint<Q extends z.ZodObject, B extends z.ZodType = z.ZodType>
   };
 }
 
-/** The parameters without optional ones that are empty, as in `?limit=$LIMIT` if a shell has no such variable. */
-function givenOf({ shape }: z.ZodObject, query: unknown): unknown {
-  const isOptional = (name: string): boolean =>
-    shape[name]?.safeParse(undefined).success === true && !refusesEmpty.has(shape[name]);
-  const parameters = isRecord(query) ? Object.entries(query) : [];
-  return Object.fromEntries(
-    parameters.filter(([name, value]) => value !== '' || !isOptional(name)),
-  );
+/**
+ * Only a text may be empty. In `?replicas=$N`, an unset variable must neither take the default nor count as 0.
+ * @throws {ProblemError}
+ */
+function parseQuery<Q extends z.ZodObject>(schema: Q, query: unknown): z.output<Q> {
+  for (const [name, value] of isRecord(query) ? Object.entries(query) : []) {
+    if (
+      String(value).trim() === '' &&
+      typeof schema.shape[name]?.safeParse(value).data !== 'string'
+    )
+      throw parameterProblem(`${name} is empty; give a value, or leave it out`);
+  }
+  return parse(schema, query, 'The parameters');
 }
 
 function restOf(params: unknown): string {

@@ -1,6 +1,6 @@
 import type { FastifyInstance, FastifyReply } from 'fastify';
 import type { ConfigView, HttpContext } from '../context.ts';
-import { parameter } from '../form.ts';
+import { parameter, taking } from '../form.ts';
 import { sendText } from '../page.ts';
 
 /**
@@ -14,16 +14,21 @@ export function configRoutes(app: FastifyInstance, context: HttpContext): void {
       .header('cache-control', 'no-store')
       .send(context.config(view));
   };
-  app.get('/config', async (request, reply) => {
+  app.get('/config', taking('mode'), async (request, reply) => {
     const mode = parameter(request, 'mode') ?? '';
     if (mode === '') await send(reply, 'all');
     else if (mode === 'diff' || mode === 'defaults') await send(reply, mode);
     else await sendText(reply, 400, `unknown mode ${JSON.stringify(mode)}: use diff or defaults`);
   });
-  app.get('/api/v1/status/config', async (_request, reply) => await send(reply, 'all'));
-  app.get('/api/v1/status/config/diff', async (_request, reply) => await send(reply, 'diff'));
+  app.get('/api/v1/status/config', taking(), async (_request, reply) => await send(reply, 'all'));
+  app.get(
+    '/api/v1/status/config/diff',
+    taking(),
+    async (_request, reply) => await send(reply, 'diff'),
+  );
   app.get(
     '/api/v1/status/config/default',
+    taking(),
     async (_request, reply) => await send(reply, 'defaults'),
   );
 }

@@ -5,7 +5,7 @@ import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import { valueJson } from '../../contract/value-json.ts';
 import { whyInUse } from '../api/delete-key.ts';
 import type { HttpContext } from '../context.ts';
-import { parameter } from '../form.ts';
+import { parameter, switchOf, taking } from '../form.ts';
 import { deleteKeyView, memberlistView } from '../html/memberlist-view.ts';
 import { memberlistJson } from '../memberlist-json.ts';
 import { wantsJson } from '../negotiate.ts';
@@ -17,7 +17,8 @@ import { sendJson, sendPage, sendText } from '../page.ts';
  */
 export function memberlistRoutes(app: FastifyInstance, context: HttpContext): void {
   const { kv } = context.member.cluster;
-  app.get('/memberlist', async (request, reply) => {
+  const views = taking('downloadKey', 'viewKey', 'viewMsg', 'format', 'deleteMessages');
+  app.get('/memberlist', views, async (request, reply) => {
     const asked = (name: string) => parameter(request, name);
     const format = asked('format') ?? '';
     const downloadKey = asked('downloadKey');
@@ -26,7 +27,7 @@ export function memberlistRoutes(app: FastifyInstance, context: HttpContext): vo
     if (key !== undefined) return await viewKey(context, { key, format }, reply);
     const id = asked('viewMsg');
     if (id !== undefined) return await viewMessage(context, { id, format }, reply);
-    if (asked('deleteMessages') === 'true') {
+    if (switchOf(request, 'deleteMessages')) {
       return await sendText(reply, 405, 'deleting messages takes a POST of deleteMessages=true');
     }
     if (wantsJson(request.headers.accept))
@@ -34,19 +35,23 @@ export function memberlistRoutes(app: FastifyInstance, context: HttpContext): vo
     const body = memberlistView(kv.status(), context.changesOnlyAt !== undefined);
     return await sendPage(request, reply, { title: 'Memberlist', body, live: true });
   });
-  app.post('/memberlist', async (request, reply) => {
-    const key = parameter(request, 'deleteKey');
-    if (key !== undefined) return await deleteKey(context, key, request, reply);
-    if (parameter(request, 'deleteMessages') !== 'true') {
-      return await sendText(
-        reply,
-        400,
-        'nothing to do: post deleteMessages=true or deleteKey=<key>',
-      );
-    }
-    kv.clearHistory();
-    return await reply.redirect('/memberlist?deleteMessages=false', 302);
-  });
+  app.post(
+    '/memberlist',
+    taking('deleteKey', 'confirm', 'deleteMessages'),
+    async (request, reply) => {
+      const key = parameter(request, 'deleteKey');
+      if (key !== undefined) return await deleteKey(context, key, request, reply);
+      if (!switchOf(request, 'deleteMessages')) {
+        return await sendText(
+          reply,
+          400,
+          'nothing to do: post deleteMessages=true or deleteKey=<key>',
+        );
+      }
+      kv.clearHistory();
+      return await reply.redirect('/memberlist?deleteMessages=false', 302);
+    },
+  );
 }
 
 /** Deletes a key on all members. One that is in use must be named twice, to prevent accidents. S-45 */

@@ -1,6 +1,7 @@
 import { PartitionRingDesc, partitionRingCodec, partitionRingStatus } from '@ml/ring/partition';
 import type { FastifyInstance } from 'fastify';
 import type { HttpContext } from '../context.ts';
+import { taking } from '../form.ts';
 import { type Html, html } from '../html/html.ts';
 import { stateCell } from '../html/state.ts';
 import { table } from '../html/table.ts';
@@ -13,7 +14,7 @@ import { sendJson, sendPage, sendText } from '../page.ts';
 export function partitionRingRoutes(app: FastifyInstance, context: HttpContext): void {
   const { kv } = context.member.cluster;
   for (const path of ['/partition-ring', '/partition-ring/*']) {
-    app.get<{ Params: { readonly '*'?: string } }>(path, async (request, reply) => {
+    app.get<{ Params: { readonly '*'?: string } }>(path, taking(), async (request, reply) => {
       const keys = kv
         .status()
         .store.filter(({ codecId, deleted }) => codecId === partitionRingCodec.id && !deleted)

@@ -6,7 +6,7 @@ import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import { type KnownRing, knownRings, ringIn, ringNamed } from '../../watch/rings.ts';
 import { forgetBlockedReasons, markForgotten, recordForgotten } from '../api/forget.ts';
 import type { HttpContext } from '../context.ts';
-import { parameter } from '../form.ts';
+import { parameter, switchOf, taking } from '../form.ts';
 import { html } from '../html/html.ts';
 import { ringView } from '../html/ring-view.ts';
 import { wantsJson } from '../negotiate.ts';
@@ -18,11 +18,11 @@ import { sendJson, sendPage, sendText } from '../page.ts';
  */
 export function ringRoutes(app: FastifyInstance, context: HttpContext): void {
   for (const path of ['/ring', '/ring/:name', '/:name/ring']) {
-    app.get<RingPath>(path, async (request, reply) => {
+    app.get<RingPath>(path, taking('tokens'), async (request, reply) => {
       const ring = await findRing(context, request, reply);
       if (ring !== undefined) await show(context, ring, request, reply);
     });
-    app.post<RingPath>(path, async (request, reply) => {
+    app.post<RingPath>(path, taking('forget', 'force', 'tokens'), async (request, reply) => {
       const ring = await findRing(context, request, reply);
       if (ring !== undefined) await forget(context, ring, request, reply);
     });
@@ -67,7 +67,7 @@ async function show(
     return await sendJson(reply, ringStatus(desc, { nowUnixMs, heartbeatTimeoutMs }));
   }
   const rows = instanceStatuses(desc, { nowUnixMs, heartbeatTimeoutMs });
-  const showTokens = parameter(request, 'tokens') === 'true';
+  const showTokens = switchOf(request, 'tokens');
   const { name, key } = ring;
   const rings = knownRings(context.member.cluster.kv, context.member.ringFlags);
   const others = rings.filter((other) => other.key !== key);
@@ -125,18 +125,17 @@ async function forget(
   await reply.code(302).header('location', '#').send('');
 }
 
-/** Scripts written for earlier releases post this form to the node's own ring and expect no refusal, as from dskit. */
+/** Why the instance may be alive, unless the request forces its removal. */
 function objectionOf(
-  { watch, member: { ringFlags } }: HttpContext,
+  { watch }: HttpContext,
   { key }: KnownRing,
   request: FastifyRequest,
   id: string,
 ): string | undefined {
-  if (parameter(request, 'force') === 'true') return undefined;
+  if (switchOf(request, 'force')) return undefined;
   const ring = watch.ring(key);
   if (ring === undefined) return `${id} may be alive: this node does not watch its ring.`;
-  const isOwn = ringFlags.mode === 'member' && ring === watch.ring() && !ring.rules.isForeign;
-  return isOwn && !isBrowser(request) ? undefined : forgetBlockedReasons(watch, ring, [id])[0];
+  return forgetBlockedReasons(watch, ring, [id])[0];
 }
 
 function isBrowser({ headers }: FastifyRequest): boolean {

@@ -1,4 +1,3 @@
-import { unknownOption } from '@ml/runtime';
 import * as z from 'zod';
 import { ProblemError } from '../../../contract/problem.ts';
 import { clusterSchema } from '../../../contract/schema/cluster.ts';
@@ -186,11 +185,8 @@ const safeToRestart = endpoint({
   summary: 'Whether an instance or a zone may restart now. Only status 200 means yes',
   query: restartQuery,
   answer: safeToRestartSchema,
-  run: async ({ watch, context, query, request, reply }) => {
+  run: async ({ watch, context, query, reply }) => {
     reply.header('cache-control', 'no-store');
-    // A misspelt `replicas` would open the gate in silence. Released scripts may send others, so none is refused.
-    const err = unknownOption(Object(request.query), Object.keys(restartQuery.shape));
-    if (err !== undefined) context.log.warn({ err }, 'the restart gate ignores a parameter');
     const awaited = parseJson(awaitedSchema, query.awaited ?? '[]', 'The parameter awaited');
     const now = () => {
       watch.refresh();

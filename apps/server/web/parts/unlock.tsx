@@ -1,0 +1,40 @@
+import type { JSX } from 'preact';
+import { useState } from 'preact/hooks';
+import { needsToken, unlock } from '../data/api.ts';
+
+/** Asks for the admin token, once the node has refused a read without it. */
+export function Unlock({ what }: { readonly what: string }): JSX.Element {
+  const [token, setToken] = useState('');
+  const [problem, complain] = useState('');
+  const submit = (event: Event): void => {
+    event.preventDefault();
+    unlock(token.trim()).catch((error: unknown) =>
+      complain(
+        needsToken(error) ? 'The node does not take this token.' : 'The node does not answer.',
+      ),
+    );
+  };
+  return (
+    <form class="card pad" onSubmit={submit}>
+      <label class="small mute typed">
+        This node shows {what} only with its token. It is in the file of{' '}
+        <b class="mono">-server.admin-token-file</b>.
+        <input
+          class="field mono"
+          type="password"
+          autocomplete="current-password"
+          value={token}
+          onInput={(event) => setToken(event.currentTarget.value)}
+        />
+      </label>
+      <button type="submit" class="button">
+        Show {what}
+      </button>
+      {problem !== '' && (
+        <p class="small refusal" role="alert">
+          {problem}
+        </p>
+      )}
+    </form>
+  );
+}
