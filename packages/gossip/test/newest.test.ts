@@ -142,7 +142,10 @@ describe('compression, G-61 G-62', () => {
       const options = { label: '', compress: true, algorithm, crc: true };
       const bytes = record.name.includes('user_message')
         ? concatBytes(buildPackets([], options, [dataOf(data)]))
-        : encodeStreamMessage(stateOf(fromHex('01020161'), dataOf(data)), { compress: true, algorithm });
+        : encodeStreamMessage(stateOf(fromHex('01020161'), dataOf(data)), {
+            compress: true,
+            algorithm,
+          });
       if (record.hex === undefined) expect(bytes.length / record.expect.bytes).toBeCloseTo(1, 1);
       else expect(toHex(bytes)).toBe(record.hex);
     },

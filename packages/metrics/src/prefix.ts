@@ -1,5 +1,3 @@
-import { numberOf } from '@ml/runtime';
-import { numberFor } from './same-spec.ts';
 import { labelsFirst } from './labels-first.ts';
 import type {
   Counter,
@@ -14,6 +12,7 @@ import type {
 } from './registerer.ts';
 import { asRegisterer, type PromRegistry } from './registry.ts';
 import type { PassedSpec } from './same-spec.ts';
+import { numberFor } from './same-spec.ts';
 import { startTimer, type Timed } from './timer.ts';
 
 /**

@@ -2,10 +2,9 @@ import { randomBytes } from 'node:crypto';
 import { clearTimeout as clearNodeTimeout, setTimeout as setNodeTimeout } from 'node:timers';
 import { DeadlineTimer, type Timeouts } from './deadline-timer.ts';
 import { type Logger, loggerOf, silentLogger } from './log.ts';
-import { checkDelay } from './repeating-timer.ts';
-import { checkOptions, warnOfArgument } from './options.ts';
+import { checkOptions } from './options.ts';
 import { seededRandom } from './random.ts';
-import { repeatTimer } from './repeating-timer.ts';
+import { checkDelay, repeatTimer } from './repeating-timer.ts';
 import type { Clock, Runtime, Timer, Timers } from './runtime.ts';
 import { setUnfakedTimers } from './unfaked-timers.ts';
 

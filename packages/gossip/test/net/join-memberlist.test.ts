@@ -1,4 +1,3 @@
-import { recordingLogger } from '@ml/runtime';
 import { formatAddress } from '@ml/transport';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { joinMemberlist } from '../../src/node.ts';

@@ -133,7 +133,10 @@ function checkValues(options: AutoForgetOptions): void {
     timeouts: optionRules.atLeast(1),
     holdTimeouts: optionRules.atLeast(0),
     replicationFactor: POSITIVE_INTEGER,
-    maxShare: [(value) => typeof value === 'number' && value > 0 && value <= 1, 'a fraction above 0, up to 1'],
+    maxShare: [
+      (value) => typeof value === 'number' && value > 0 && value <= 1,
+      'a fraction above 0, up to 1',
+    ],
   };
   checkOptions('auto-forget', values, rules, REFUSAL);
 }

@@ -14,7 +14,12 @@ async function history(seed: number, { losesEntries = false } = {}) {
   const shard = seed % 3 === 0 ? 0 : replicationFactor;
   const ring = new Replicated(seed, (n) => ({
     instance: zones > 0 ? { zone: `z${n % zones}` } : {},
-    config: { replicationFactor, numTokens: 8, zoneAwarenessEnabled: zones > 0, unregisterOnShutdown: false },
+    config: {
+      replicationFactor,
+      numTokens: 8,
+      zoneAwarenessEnabled: zones > 0,
+      unregisterOnShutdown: false,
+    },
     strategy: seed % 4 === 3 ? quorumStrategy : undefined,
   }));
   const members = Array.from({ length: replicationFactor + random.int(3) }, (_, n) => n + 1);
@@ -54,7 +59,11 @@ async function history(seed: number, { losesEntries = false } = {}) {
 
     for (const from of ring.running.keys()) {
       for (let line = 0; line < 4; line++) {
-        const how = { shard, operation: pick([Write, WriteNoExtend]), refuses: () => random.int(5) === 0 };
+        const how = {
+          shard,
+          operation: pick([Write, WriteNoExtend]),
+          refuses: () => random.int(5) === 0,
+        };
         const holders = await ring.write(from, `${step} ${from} ${line}`, how);
         if (holders) written.set(String([...holders].sort()), holders);
       }

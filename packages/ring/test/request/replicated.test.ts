@@ -19,7 +19,9 @@ test.for([undefined, quorumStrategy, ignoreUnhealthyStrategy])(
   async (strategy) => {
     const { ring } = (await started(3, { config: {}, strategy })).member(1);
     for (const read of [ring, ring.shuffleShard('tenant', 2)])
-      expect(() => read.replicationSetFor(Read)).toThrow('set config.unregisterOnShutdown to false');
+      expect(() => read.replicationSetFor(Read)).toThrow(
+        'set config.unregisterOnShutdown to false',
+      );
   },
 );
 

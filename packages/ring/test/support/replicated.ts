@@ -35,7 +35,9 @@ export class Replicated {
     const runtime = this.time.node(`process-${++this.#starts}`);
     const transport = this.#network.transport({ host: ip(n), port: 7946 });
     const join = seeds.map((seed) => `${ip(seed)}:7946`);
-    const kv = await this.time.settle(createMemberlistKv({ name: `${n}`, runtime, transport, join }));
+    const kv = await this.time.settle(
+      createMemberlistKv({ name: `${n}`, runtime, transport, join }),
+    );
     const options = this.#optionsOf(n);
     const instance = { id: `${n}`, ...options.instance };
     const member = await this.time.settle(joinRing({ kv, name: 'data', ...options, instance }));
@@ -53,7 +55,8 @@ export class Replicated {
     this.#partition?.[Symbol.dispose]();
     this.#apart = apart;
     const others = HOSTS.filter((n) => !apart.includes(n));
-    this.#partition = apart.length > 0 ? this.#network.partition(apart.map(ip), others.map(ip)) : undefined;
+    this.#partition =
+      apart.length > 0 ? this.#network.partition(apart.map(ip), others.map(ip)) : undefined;
   }
 
   /** The instances that hold the line. Undefined if the write was not acknowledged. */
@@ -76,7 +79,8 @@ export class Replicated {
     };
     const { kv, member } = this.running.get(from);
     const ring = shard > 0 ? member.ring.shuffleShard('tenant', shard) : member.ring;
-    const read = async () => await doUntilQuorum(ring.replicationSetFor(Read), ask, { runtime: kv.runtime });
+    const read = async () =>
+      await doUntilQuorum(ring.replicationSetFor(Read), ask, { runtime: kv.runtime });
     return await read().catch(failed);
   }
 }
