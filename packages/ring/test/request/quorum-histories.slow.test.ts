@@ -65,7 +65,7 @@ async function history(seed: number, { losesEntries = false } = {}) {
           refuses: () => random.int(5) === 0,
         };
         const holders = await ring.write(from, `${step} ${from} ${line}`, how);
-        if (holders) written.set(String([...holders].sort()), holders);
+        if (holders) written.set(String(members.filter((n) => holders.has(`${n}`))), holders);
       }
     }
     for (const from of ring.running.keys()) {
