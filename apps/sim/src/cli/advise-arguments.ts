@@ -62,7 +62,6 @@ export const adviseFlags: FlagTable = {
     value: 'N',
     help: 'Runs for each setting. Default: 1 to 5, and at least 3 for those advised.',
   },
-  workers: { value: 'N', help: 'Deprecated: the model runs in one thread.' },
   json: { value: 'FILE', help: 'Write all measurements as JSON.' },
 };
 
@@ -93,16 +92,12 @@ export function adviseArguments(flags: Flags, known?: KnownCluster): AdviseArgum
     pushPullMs: numberOf(flags, 'pullpush-interval', now.pushPullMs),
     retransmitFactor: numberOf(flags, 'retransmit-factor', now.retransmitFactor),
   });
-  const hasWorkers = flags.number('workers', { least: 1, most: 256 }) !== undefined;
   return {
     conditions: conditionsOf(flags, known?.conditions ?? {}),
     current,
     maxBytesPerSecond: flags.bytesPerSecond('bandwidth'),
     seeds: flags.number('seeds', { least: 1, most: 100 }),
-    notes: [
-      ...(known?.notes ?? []),
-      ...(hasWorkers ? ['--workers has no effect: the model runs in one thread'] : []),
-    ],
+    notes: known?.notes ?? [],
     json: flags.text('json'),
   };
 }

@@ -29,7 +29,7 @@ const flagTable: FlagTable = {
   html: { value: 'FILE', help: 'Write a report with a timeline, the log and charts.' },
   json: { value: 'FILE', help: 'Write all measurements as JSON.' },
   strict: {
-    help: 'Fail if the run cannot tell something, as when transactions overlap or a deploy does not finish.',
+    help: 'Also fail if the run cannot tell what PostgreSQL would do, as when transactions overlap.',
   },
   verbose: {
     help: 'List all that the model of a product leaves out, not only what can change this answer.',
@@ -45,7 +45,7 @@ export const runCommand: Command = {
   summary: 'Run a scenario, or your own program',
   details: [
     'A JavaScript or TypeScript program goes through deploys, scaling and faults on 3 replicas while a load balancer sends it requests, and gets the report NAME.sim.html.',
-    'Exit codes: 0 no assertion failed, 1 one did, 2 invalid command line or file, 130 interrupted by Ctrl-C (the reports then cover the part that ran).',
+    'Exit codes: 0 no assertion failed, 1 one did or a fault was not injected, 2 invalid command line or file, 130 interrupted by Ctrl-C (the reports then cover the part that ran).',
   ],
   flags: flagTable,
   run: async (argv, context) => {
@@ -78,7 +78,8 @@ export const runCommand: Command = {
       onProgress: followScenario(output, started),
     });
     output.clear();
-    const result = given.isStrict && ran.undecided?.length ? failedAsUndecided(ran) : ran;
+    const result =
+      given.isStrict && ran.passed && ran.undecided?.length ? failedAsUndecided(ran) : ran;
     const command = commandOf(given, result.seed);
     if (given.json !== undefined) writeOutput('json', given.json, runJson(result));
     if (given.html !== undefined) writeOutput('html', given.html, runHtml(result, command));

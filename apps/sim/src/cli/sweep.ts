@@ -39,7 +39,7 @@ const flagTable: FlagTable = {
   nodes: { value: 'N', help: 'The number of nodes, or that of the first group.' },
   set: { value: 'path=value', repeatable: true, help: 'Change a value in all runs.' },
   workers: { value: 'N', help: 'Parallel runs. Default: one for each CPU core.' },
-  strict: { help: 'Also exit with 1 if a run cannot tell something.' },
+  strict: { help: 'Also exit with 1 if a run cannot tell what PostgreSQL would do.' },
   html: { value: 'FILE', help: 'Write a report.' },
   json: { value: 'FILE', help: 'Write all measurements as JSON.' },
 };

@@ -14,21 +14,18 @@ const USUAL: Readonly<Record<string, unknown>> = {
   graceful: true,
 };
 
-/**
- * What an entry of a timeline does, in one line: `kill node-3`, `partition zone a | rest`, `link loss 1%`. It leaves out
- * the `skipped` selectors.
- */
-export function described(entry: TimelineEntry, skipped?: ReadonlySet<unknown>): string {
+/** What an entry of a timeline does, in one line: `kill node-3`, `partition zone a | rest`, `link loss 1%`. */
+export function described(entry: TimelineEntry): string {
   const [verb, details] = verbOf(entry);
   const mode = entry.mode === undefined ? '' : ` (${entry.mode})`;
   if (typeof details === 'string')
     return verb === 'note' ? `note: ${details}` : `${verb} ${details}`;
   if (!isRecord(details) || Array.isArray(details))
-    return `${verb} ${valueText('to', details, skipped)}${mode}`;
+    return `${verb} ${valueText('to', details)}${mode}`;
   const parts = Object.entries(details)
     .filter(([key, value]) => value !== undefined && value !== USUAL[key])
     .map(([key, value]) =>
-      `${key === 'nodes' || key === 'fault' ? '' : key} ${valueText(key, value, skipped)}`.trim(),
+      `${key === 'nodes' || key === 'fault' ? '' : key} ${valueText(key, value)}`.trim(),
     );
   return `${verb} ${parts.join(', ')}${mode}`.trim();
 }
@@ -41,12 +38,9 @@ export function verbOf(entry: object): readonly [verb: string, details: unknown]
   return found ?? ['nothing', ''];
 }
 
-function valueText(key: string, value: unknown, skipped?: ReadonlySet<unknown>): string {
+function valueText(key: string, value: unknown): string {
   if (Array.isArray(value)) {
-    const items = value.filter((item) => !skipped?.has(item));
-    return items
-      .map((item) => valueText(key, item, skipped))
-      .join(value.some(Array.isArray) ? ' | ' : ', ');
+    return value.map((item) => valueText(key, item)).join(value.some(Array.isArray) ? ' | ' : ', ');
   }
   // The schema gives this key no other type.
   if (key === 'latency') return latencyText(value as Latency);

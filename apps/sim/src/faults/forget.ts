@@ -52,14 +52,9 @@ export async function forget(
     if (!MlError.is(error)) throw error;
     cluster.note(`${page.name} could not forget ${name}: ${error.message}`);
     if (!MlError.is(error, 'ML_RING_UNKNOWN_INSTANCE'))
-      return warn(
-        `skipped ${name} (${error.message})`,
-        'forget it later, or "by" another node',
-        name,
-      );
+      return warn(`skipped ${name} (${error.message})`, 'forget it later, or "by" another node');
   }
-  if (!hadEntry)
-    warn(`skipped ${name} (${page.name} had no ring entry of it)`, SELECT_OTHERS, name);
+  if (!hadEntry) warn(`skipped ${name} (${page.name} had no ring entry of it)`, SELECT_OTHERS);
 }
 
 /** A random selector skips a node that registers in no ring. Other selectors keep such a node, which may have left an entry under an earlier configuration. */

@@ -43,7 +43,7 @@ export function reportHtml(report: Report): string {
 
 function headline(report: Report, checks: readonly ReportCheck[]): string {
   const { description, seed, endMs, lanes, command } = report;
-  const [tone, sentence] = verdictOf(report, checks);
+  const [tone, sentence] = withOutage(verdictOf(report, checks), report.outage);
   const facts = [
     `${durationText(endMs)} of virtual time`,
     ...(report.facts ?? [counted(lanes.length, 'node')]),
@@ -54,10 +54,17 @@ function headline(report: Report, checks: readonly ReportCheck[]): string {
 ${command === undefined ? '' : `<pre aria-label="Command that repeats this run">${escapeHtml(command)}</pre>`}</section>`;
 }
 
+type Headline = readonly [tone: 'ok' | 'warn' | 'bad', sentence: string];
+
+function withOutage([tone, sentence]: Headline, outage: string | undefined): Headline {
+  if (outage === undefined) return [tone, sentence];
+  return tone === 'ok' ? ['warn', `${sentence}, but ${outage}`] : [tone, `${sentence}; ${outage}`];
+}
+
 function verdictOf(
   { interrupted, endMs, warnings = [] }: Report,
   checks: readonly ReportCheck[],
-): readonly [tone: string, sentence: string] {
+): Headline {
   const failed = checks.filter(({ held }) => !held).length;
   const all = counted(checks.length, 'assertion');
   if (interrupted)

@@ -109,6 +109,8 @@ export interface Report extends Timeline {
   readonly remedies?: readonly string[];
   /** What was not checked, and what is suspicious. */
   readonly warnings?: readonly string[];
+  /** What failed for users, as a clause of the headline. */
+  readonly outage?: string | undefined;
   /** Facts under the headline. Default: the number of lanes, as nodes. */
   readonly facts?: readonly string[];
   readonly interrupted: boolean;

@@ -3,7 +3,8 @@ import { type Periods, periodLines } from '../checks/periods.ts';
 import { plain, seconds } from '../format.ts';
 import { retryLine } from '../scenario/remedies.ts';
 import type { RunResult } from '../scenario/result.ts';
-import { gapLines, isProduct } from '../scenario/software.ts';
+import { gapLines } from '../scenario/software.ts';
+import { outageText } from './outage-text.ts';
 import { runWarnings } from './program-warnings.ts';
 
 const MAX_PERIOD_LINES = 50;
@@ -40,14 +41,13 @@ export function summaryText(result: RunResult, isVerbose = false, origin?: Origi
 }
 
 function answerLines(result: RunResult, command: string | undefined): readonly string[] {
-  const { verdicts, findings, outages = {}, remedies = [], software } = result;
+  const { verdicts, findings, outages = {}, remedies = [] } = result;
   const below = (periods: Partial<Periods>): readonly string[] =>
     periodLines(periods, MAX_PERIOD_LINES).map((line) => `         ${line}`);
   const told = verdicts.flatMap(({ text, periods = [] }) =>
     periods.map(({ fromMs, toMs }) => `${text.trim().split(/\s/)[0]} ${fromMs} ${toMs}`),
   );
-  // With ml-server, "writes" would be mistaken for those of the workload.
-  const untold = Object.entries(isProduct(software) ? outages : {}).flatMap(([path, all]) => {
+  const untold = Object.entries(outages).flatMap(([path, all]) => {
     const periods = all.periods.filter(
       ({ fromMs, toMs }) => !told.includes(`${path} ${fromMs} ${toMs}`),
     );
@@ -57,9 +57,7 @@ function answerLines(result: RunResult, command: string | undefined): readonly s
     ...(result.interrupted
       ? [`interrupted at ${seconds(findings.endMs)}: these results cover only that part of the run`]
       : []),
-    verdicts.length === 0
-      ? 'nothing was checked: the scenario has no assertions'
-      : `${conclusion(result)}: ${verdicts.filter(({ held }) => held).length} of ${verdicts.length} assertions held${result.undecided?.length ? ', but see what the run cannot tell' : ''}${result.warnings?.length ? '; not every fault was injected as written' : ''}`,
+    headline(result),
     ...remedies.flatMap(({ cause, fix }) => [`cause  ${cause}`, `remedy ${fix}`]),
     ...(command && remedies.length > 0 ? [`try    ${retryLine(remedies, command)}`] : []),
     ...verdicts.flatMap((verdict) => [
@@ -68,6 +66,19 @@ function answerLines(result: RunResult, command: string | undefined): readonly s
     ]),
     ...untold,
   ];
+}
+
+function headline(result: RunResult): string {
+  const { verdicts, passed, undecided = [] } = result;
+  const held = verdicts.filter((verdict) => verdict.held).length;
+  const outage = outageText(result);
+  return [
+    verdicts.length === 0
+      ? 'nothing was checked: the scenario has no assertions'
+      : `${conclusion(result)}: ${held} of ${verdicts.length} assertions held`,
+    outage === undefined ? '' : `${passed ? ', but' : ';'} ${outage}`,
+    passed && undecided.length > 0 ? '; see what the run cannot tell' : '',
+  ].join('');
 }
 
 /** How a run ended: `partial` if it was interrupted, `unchecked` if it had no assertions. */

@@ -1,5 +1,5 @@
-import { loadConfig } from '@ml/config';
-import { withRingDefaults } from '@ml/ring/config';
+import { defaultsOf, loadConfig } from '@ml/config';
+import { idleClassicFlags, withRingDefaults } from '@ml/ring/config';
 import { isRecord } from '@ml/runtime';
 import { overlaid, type SimConfig, simSection } from '../world/servers/config.ts';
 
@@ -11,13 +11,36 @@ export const CONFIG_BLOCKS: readonly string[] = Object.values(simSection).flatMa
   entry.kind === 'mount' && typeof entry.yaml === 'string' ? [entry.yaml] : [],
 );
 
+const LIFECYCLER = ['ring', 'lifecycler'];
+const CLASSIC_SETTINGS = idleClassicFlags(defaultsOf(simSection).ring, () => true).map(pathOf);
+
 /** The configuration that the trees give, later ones laid over earlier ones. @throws {ConfigError} */
 export function configOf(...trees: readonly ConfigTree[]): SimConfig {
-  const tree = trees.reduce(overlaid, {});
+  const tree = withLifecycler(trees.reduce(overlaid, {}));
   const config = loadConfig(simSection, { yaml: JSON.stringify(tree) });
-  const isSet = (flag: string): boolean =>
-    valueAt(tree, flag.replaceAll('-', '_').split('.')) !== undefined;
+  const isSet = (flag: string): boolean => valueAt(tree, pathOf(flag)) !== undefined;
   return { ...config, ring: withRingDefaults(config.ring, isSet) };
+}
+
+/** Whether a path such as `ring.final_sleep` is that of a setting which only the classic lifecycler has. */
+export function isClassicSetting(path: readonly string[]): boolean {
+  return CLASSIC_SETTINGS.some((own) => own.join() === path.join());
+}
+
+/**
+ * Stored scenarios have settings of the classic lifecycler without naming it, as it was the default. They keep that
+ * lifecycler. Beside another one, such a setting never had an effect.
+ */
+function withLifecycler(tree: ConfigTree): ConfigTree {
+  const given = CLASSIC_SETTINGS.filter((path) => valueAt(tree, path) !== undefined);
+  const named = valueAt(tree, LIFECYCLER);
+  if (given.length === 0 || named === 'classic') return tree;
+  if (named === undefined) return withValue(tree, LIFECYCLER, 'classic');
+  return given.reduce((rest, path) => withValue(rest, path, undefined), tree);
+}
+
+function pathOf(flag: string): readonly string[] {
+  return flag.replaceAll('-', '_').split('.');
 }
 
 /** An error of {@link configOf} without its line, which is that of a merged text that the user does not know. */

@@ -2,14 +2,11 @@ import type { Verdict } from '../checks/watch.ts';
 import { described } from '../faults/describe.ts';
 import type { TimelineEntry } from '../faults/timeline.ts';
 import { seconds } from '../format.ts';
-import type { ProgramRecord } from '../world/program/record.ts';
-import { undecidedTexts } from '../world/program/refusal-text.ts';
 
 /** What the run of a scenario cannot tell, a line for each. */
 export function undecidedOf(
   verdicts: readonly Verdict[],
   unfinished: readonly TimelineEntry[],
-  program?: ProgramRecord,
 ): readonly string[] {
   return [
     ...[...new Set(unfinished)].map(
@@ -19,6 +16,5 @@ export function undecidedOf(
     ...verdicts.flatMap(({ text, doubt }) =>
       doubt === undefined ? [] : `Cannot tell whether "${text}" holds: ${doubt}`,
     ),
-    ...undecidedTexts(program),
   ];
 }

@@ -146,6 +146,8 @@ function drawSettings(
         replication_factor: replicationFactor,
         zone_awareness_enabled: zoneAware && hasZones,
         num_tokens: 16,
+        lifecycler: 'classic',
+        heartbeat_timeout: '1m',
         min_ready_duration: '1s',
         tokens_file_path: keepsTokens ? '/tokens' : '',
       },

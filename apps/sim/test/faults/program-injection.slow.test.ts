@@ -92,7 +92,7 @@ test('a replica is isolated after 20 s without joining, and not before', async (
   const { verdicts } = await run(
     `import { joinCluster } from '@ml/cluster';
     await ping();
-    await joinCluster({ join: 'dns+app.internal:7946', log: false });`,
+    await joinCluster({ secret: 'plaintext', join: 'dns+app.internal:7946', log: false });`,
     '{ at: 5s, break_fake: { name: ./db.mjs, fault: partition } }, { at: 10s, restart: node-1 }',
     `duration: 31s, assert: [${['29s', '30s'].flatMap((at) => assertions.map((text) => `${text} at ${at}`))}]`,
   );

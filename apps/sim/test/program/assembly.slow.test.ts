@@ -10,14 +10,14 @@ const PARTS = `import { nodeResolver } from '@ml/dns-discovery/node';
   async function parts() {
     const runtime = nodeRuntime();
     const resolver = nodeResolver({ random: runtime.random });
-    return { join, runtime, resolver, transport: await listen({ runtime }) };
+    return { join, runtime, resolver, transport: await listen({ runtime, secret: 'plaintext' }) };
   }`;
 
 const STORE = `${PARTS}
   import { createMemberlistKv } from '@ml/kv';
   import { joinKv } from '@ml/kv/node';
   import { joinRing } from '@ml/ring';
-  const kv = await (BY_HAND ? createMemberlistKv({ name, ...(await parts()) }) : joinKv({ name, join }));
+  const kv = await (BY_HAND ? createMemberlistKv({ name, ...(await parts()) }) : joinKv({ name, join, secret: 'plaintext' }));
   const ring = await joinRing({ kv, name: 'workers' });
   process.once('SIGTERM', () => kv.shutdown().then(() => process.exit(0)));
   export const write = () => kv.counter('writes').add(1);
@@ -46,7 +46,7 @@ const GOSSIP = `${PARTS}
     };
     member = await createMemberlist({ name: uniqueName(name, own.runtime.random), config, delegate, ...own });
   } else {
-    member = await joinMemberlist({ name, join, onMessage: (bytes, _, relay) => isNew(bytes) && relay() });
+    member = await joinMemberlist({ secret: 'plaintext', name, join, onMessage: (bytes, _, relay) => isNew(bytes) && relay() });
     broadcast = member.broadcast;
   }
   process.once('SIGTERM', () => member.shutdown().then(() => process.exit(0)));
@@ -126,7 +126,7 @@ test('a member of joinMemberlist() relays at once while its first join waits for
       };
       // Without probes, no packet leaves that could carry the broadcast.
       const gossip = { probeIntervalMs: 3_600_000 };
-      void joinMemberlist({ join: JOIN, gossip, onMessage }).then((joined) => (member = joined));
+      void joinMemberlist({ secret: 'plaintext', join: JOIN, gossip, onMessage }).then((joined) => (member = joined));
       export const isJoining = () => member === undefined;
       export const send = () => member.sendReliable(member.members().find((one) => one.name !== member.self.name), 'news');`),
     replicas: 2,

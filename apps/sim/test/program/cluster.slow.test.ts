@@ -7,7 +7,7 @@ const sizes = (sim: Simulation): unknown[] => sim.replicas.map(({ members }) => 
 test('replicas find each other through DNS, unless one has another secret', async () => {
   const sim = await simulate({
     program: program(`import { joinCluster } from '@ml/cluster';
-      const cluster = await joinCluster({ join: 'dns+shop:7946', secret: process.env.SECRET });
+      const cluster = await joinCluster({ join: 'dns+shop:7946', secret: process.env.SECRET ?? 'plaintext' });
       export const address = () => cluster.address;`),
     env: ({ index }) => ({
       SECRET: (index < 2 ? '0123456789abcdef' : 'fedcba9876543210').repeat(4),
@@ -44,7 +44,7 @@ test('a nightly job is tested without waiting for its hour', async () => {
 
 test('replicas share the protocol code, but not the cluster or its log', async () => {
   const file = program(`import { joinCluster, RemoteError } from '@ml/cluster';
-    await joinCluster({ join: 'dns+shop:7946' });
+    await joinCluster({ secret: 'plaintext', join: 'dns+shop:7946' });
     export const mark = () => (RemoteError.marks = (RemoteError.marks ?? 0) + 1);`);
   const [sim, again] = [await simulate({ program: file }), await simulate({ program: file })];
   expect(again.record()).toEqual(sim.record());
@@ -56,7 +56,7 @@ test('replicas share the protocol code, but not the cluster or its log', async (
 });
 
 const STATE = `import { joinCluster } from '@ml/cluster';
-  const cluster = await joinCluster({ join: 'dns+shop:7946' });
+  const cluster = await joinCluster({ secret: 'plaintext', join: 'dns+shop:7946' });
   cluster.handle('echo', (data) => data);
   process.once('SIGTERM', () => cluster.shutdown().then(() => process.exit()));
   await cluster.ready();
@@ -102,7 +102,7 @@ test.each([
   const sim = await simulate({
     program: program(`import { joinCluster } from '@ml/cluster';
       import { postgresStore } from '@ml/cluster/postgres';
-      const map = (await joinCluster({ join: 'dns+shop:7946', persist: ${persist} })).map('m');
+      const map = (await joinCluster({ secret: 'plaintext', join: 'dns+shop:7946', persist: ${persist} })).map('m');
       export const set = (key, ttlMs) => map.set(key, 1, { ttlMs, waitForReplicas: true });
       export const keys = async () => [...(await map.entries()).keys()];`),
     replicas: 2,

@@ -4,7 +4,7 @@ import { search, simulate } from '../../src/test/index.ts';
 import { program, SERVICE } from './program.ts';
 
 const MEMBER = `import { joinCluster } from '@ml/cluster';
-  await joinCluster({ label: 'shop', join: 'dns+shop:7946' });`;
+  await joinCluster({ secret: 'plaintext', label: 'shop', join: 'dns+shop:7946' });`;
 
 test('timers and all waiting requests run once a turn, until the overload heals', async () => {
   const file = program(`${SERVICE} setInterval(() => console.log('tick'), 10);`);

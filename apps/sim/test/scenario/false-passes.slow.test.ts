@@ -107,7 +107,7 @@ assert: [detection max < 60s]`);
 description: x
 nodes: 3
 duration: 60s
-config: {ring: {num_tokens: 1, min_ready_duration: 1s}}
+config: {ring: {num_tokens: 1, lifecycler: classic, heartbeat_timeout: 1m, replication_factor: 1, min_ready_duration: 1s}}
 workload: {every: 2s, from: 10s}
 timeline: [{at: 20s, partition: [[node-0, node-1], rest]}, {at: 20s, dns: {fault: outage}}, {at: 21s, scale: {add: 1}}]
 assert: [propagation max < 5s, full propagation p90 < 5s, time to ready max < 30s]`);

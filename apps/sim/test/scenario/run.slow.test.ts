@@ -143,7 +143,7 @@ describe('the timeline', () => {
 description: everything
 nodes: [{count: 3, name: a, zone: z1}, {count: 3, name: b, zone: z2}]
 duration: 4m
-config: {ring: {num_tokens: 8, min_ready_duration: 1s}}
+config: {ring: {num_tokens: 8, lifecycler: classic, heartbeat_timeout: 1m, replication_factor: 1, min_ready_duration: 1s}}
 workload: {every: 5s}
 timeline:
   - {at: 10s, restart: {nodes: a-1, address: new, disk: lost}}

@@ -74,7 +74,10 @@ const BROKEN = {
     },
     ['bytes per node < 20kB/s', 'writes > 100'],
   ],
-  'a slow start': [{ config: { ring: { min_ready_duration: '1m' } } }, ['time to ready max < 50s']],
+  'a slow start': [
+    { config: { ring: { lifecycler: 'classic', min_ready_duration: '1m' } } },
+    ['time to ready max < 50s'],
+  ],
   'a wrong port': [
     {
       config: { memberlist: { abort_if_cluster_join_fails: true, max_join_retries: 1 } },

@@ -3,7 +3,7 @@ import { SimCluster } from '../../src/index.ts';
 import { HeartbeatWatch } from '../../src/studies/sweep/heartbeat-watch.ts';
 
 const CONFIG = {
-  ring: { numTokens: 2, heartbeatPeriodMs: 5000, minReadyDurationMs: 1000 },
+  ring: { numTokens: 2, heartbeatPeriodMs: 5000, lifecycler: 'classic', minReadyDurationMs: 1000 },
 } as const;
 
 test('counts a heartbeat once for each other node, and its age until the next one', async () => {

@@ -70,7 +70,7 @@ describe('the canaries', () => {
         name,
         cluster: 'main',
         // So that LEAVING is gossiped. An entry that stayed ACTIVE would fail the check of lookups first.
-        config: { ring: { final_sleep: '1s' } },
+        config: { ring: { lifecycler: 'classic', final_sleep: '1s' } },
       })),
       timeline: [{ at: '15s', stop: ['main-1'] }],
     };

@@ -3,7 +3,9 @@ import { describe, expect, test } from 'vitest';
 import { SimCluster, type SimEvent } from '../../src/index.ts';
 
 const MEMBERSHIP = { mode: 'membership', gossip: gossipPresets.lan } as const;
-const CONFIG = { ring: { minReadyDurationMs: 1000, numTokens: 16 } } as const;
+const CONFIG = {
+  ring: { lifecycler: 'classic', minReadyDurationMs: 1000, numTokens: 16 },
+} as const;
 
 async function converge(cluster: SimCluster): Promise<void> {
   await cluster.runUntil(() => cluster.live.length === cluster.nodes.length, { limitMs: 60_000 });

@@ -12,7 +12,7 @@ async function runOnce(seed: number): Promise<{
   await using cluster = SimCluster.create({
     seed,
     nodes: NODES,
-    config: { ring: { numTokens: 4, minReadyDurationMs: 1000 } },
+    config: { ring: { numTokens: 4, lifecycler: 'classic', minReadyDurationMs: 1000 } },
   });
   cluster.start();
   await cluster.runUntil(() => cluster.live.length === NODES && cluster.converged(), {

@@ -103,7 +103,7 @@ export class ProgramTimeline {
     const track = (work: () => unknown): void =>
       void this.#track(entry, entryName(index, fromMs, entry), work);
     track(() => {
-      const { warn } = this.#warnings.about(index, fromMs, entry);
+      const warn = this.#warnings.about(index, fromMs, entry);
       const { work, undo, lasts, isOver } = this.#steps.begin(entry, warn);
       const lastingMs = entry.for ?? (entry.restart && 0);
       const inForce = { entry, isOver };

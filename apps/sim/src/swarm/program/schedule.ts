@@ -18,7 +18,7 @@ const VERBS = [
   'clockSkew',
   'breakDns',
 ] as const;
-/** These are drawn as extra steps, from random numbers of their own, so that replays of earlier releases keep their steps. */
+/** These are drawn as extra steps, from random numbers of their own, so that stored replays keep their steps. */
 const EXTRA_VERBS = ['slowCpu', 'breakFake'] as const;
 /** The same holds for these, which aim at the instants when a replica has unfinished work. */
 const AIMED_VERBS = ['killAfterCall', 'killAfterResponse'] as const;

@@ -116,7 +116,7 @@ export interface ProgramRecord {
   readonly logs: readonly LogLine[];
   /** The number of lines before the first of `logs`. */
   readonly droppedLogs: number;
-  /** Absent in records of earlier releases. */
+  /** Absent in reports that earlier releases stored. */
   readonly refusals?: readonly Refusal[];
   /** Absent without the option `postgres`. */
   readonly postgres?: { readonly transactions: number };

@@ -1,7 +1,11 @@
 // Sessions in a map that all replicas share.
 import { joinCluster } from '@ml/cluster';
 
-const cluster = await joinCluster({ label: 'shop', join: 'dns+shop.internal:7946' });
+const cluster = await joinCluster({
+  secret: 'plaintext',
+  label: 'shop',
+  join: 'dns+shop.internal:7946',
+});
 const sessions = cluster.map('sessions');
 
 export const logIn = (id) => sessions.set(id, true);

@@ -1,7 +1,11 @@
 // Every replica that owns the key logs each tenth second. That is no lock, so a partition gives duplicates.
 import { joinCluster } from '@ml/cluster';
 
-const cluster = await joinCluster({ join: 'dns+app.internal:7946', log: false });
+const cluster = await joinCluster({
+  secret: 'plaintext',
+  join: 'dns+app.internal:7946',
+  log: false,
+});
 console.log(`version ${process.env.VERSION}`);
 setInterval(() => {
   const second = Math.floor(Date.now() / 1000);
