@@ -6,7 +6,11 @@ import { assert } from '@ml/runtime';
 import { eventually } from '../../interop/harness/eventually.ts';
 import { freePort } from '../../interop/harness/ports.ts';
 import { cpuMs, rssMiB } from '../../interop/harness/process-usage.ts';
-import { ALL_RELEASES, builtRelease, programOnRelease } from '../../interop/harness/releases.ts';
+import {
+  builtRelease,
+  PREVIOUS_RELEASE,
+  programOnRelease,
+} from '../../interop/harness/releases.ts';
 import { workerFile } from '../lib/compile.ts';
 import { buildGo } from '../lib/go-peer.ts';
 import { Program } from '../lib/program.ts';
@@ -47,7 +51,7 @@ export interface Measurement {
 }
 
 /** The commit that the earlier sides run. */
-export const RELEASE: string = process.env['ML_BENCH_RELEASE'] ?? ALL_RELEASES.at(-1) ?? '';
+export const RELEASE: string = process.env['ML_BENCH_RELEASE'] ?? PREVIOUS_RELEASE;
 const path = (relative: string): string => fileURLToPath(new URL(relative, import.meta.url));
 /** Self-signed, so it is its own CA. */
 const CERTIFICATE = path('../.build/mixed.pem');
