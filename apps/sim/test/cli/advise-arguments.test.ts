@@ -10,7 +10,7 @@ const read = (argv: readonly string[], known?: KnownCluster) =>
 describe('the arguments of advise', () => {
   test('are read with their units, and have defaults', () => {
     const given =
-      '--nodes 50 --zones 3 --rtt 1ms --zone-rtt 2500us --loss 0.1% --bandwidth 50kB/s --heartbeat-period 5s --tokens 64 --seeds 2 --workers 1 --json out.json';
+      '--nodes 50 --zones 3 --rtt 1ms --zone-rtt 2500us --loss 0.1% --bandwidth 50kB/s --heartbeat-period 5s --tokens 64 --seeds 2 --json out.json';
     expect(read(given.split(' '))).toEqual({
       conditions: {
         nodes: 50,
@@ -25,7 +25,7 @@ describe('the arguments of advise', () => {
       maxBytesPerSecond: 50_000,
       seeds: 2,
       current: ['200ms', '3', '30s', '4'],
-      notes: [expect.stringContaining('--workers has no effect')],
+      notes: [],
       json: 'out.json',
     });
     const few = read(['--nodes=5']);

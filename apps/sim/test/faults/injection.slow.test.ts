@@ -73,78 +73,77 @@ describe('a lost machine', () => {
   );
 });
 
-describe('what cannot be injected warns, and is not listed', () => {
+/** A run without assertions of its own fails only for this reason. */
+function expectFailure(result, reason: RegExp | string): void {
+  const found =
+    typeof reason === 'string' ? expect.stringContaining(reason) : expect.stringMatching(reason);
+  expect(result).toMatchObject({
+    passed: false,
+    warnings: [found],
+    verdicts: [{ text: 'the scenario ran as written', held: false, found }],
+  });
+}
+
+test.each([
+  'block: { from: node-0, to: node-1 }',
+  'mode: one-way, break_link: { from: node-0, to: node-1 }',
+])('over TCP, %s passes, and the reports say that it breaks both ways', async (entry) => {
+  const result = await run(`${SERVERS}, assert: [live nodes == 3]`, `{ at: 10s, ${entry} }`);
+  expect(result.passed).toBe(true);
+  for (const report of [summaryText, runJson, runHtml])
+    expect(report(result)).toContain('both ways');
+});
+
+test.each([
+  'kill: [node-0, random 3]',
+  'kill: [random 2, zone a]',
+  'slow_cpu: { nodes: [node-0, random 3], turn: 1ms }',
+])('in %s, the drawn nodes add to the listed ones', async (entry) => {
+  const { faults, warnings } = await run(
+    MEMBERS.replace('] }]', '] }, { name: late, started: false }]'),
+    `{ at: 10s, ${entry} }`,
+  );
+  expect([faults[0].nodes, warnings]).toEqual([['node-0', 'node-1', 'node-2', 'node-3'], []]);
+});
+
+describe('what cannot be injected fails the run', () => {
   test.each([
-    [SERVERS, 'link: { corrupt: 100% }', 'mode: datagram', []],
-    [SERVERS, 'link: { duplicate: 5%, loss: 1% }', 'link.duplicate', ['link loss 1%']],
-    [PRODUCT, 'link: { reorder: 5%, reorder_by: 1s }', 'link.reorder', []],
-    [`${SERVERS}, network: { corrupt: 1% }`, 'note: x', 'network.corrupt', ['note: x']],
+    [SERVERS, 'link: { corrupt: 100% }', 'mode: datagram'],
+    [SERVERS, 'link: { duplicate: 5%, loss: 1% }', 'link.duplicate'],
+    [PRODUCT, 'link: { reorder: 5%, reorder_by: 1s }', 'link.reorder'],
+    [`${SERVERS}, network: { corrupt: 1% }`, 'note: x', 'network.corrupt'],
     [
       `${MEMBERS}, network: { mode: tcp, zones: [{ from: a, to: b, reorder: 1% }] }`,
       'note: x',
       'network.zones.0.reorder',
-      ['note: x'],
     ],
-    [
-      SERVERS,
-      'block: { from: node-0, to: node-1 }',
-      'both ways',
-      ['break_link from node-0, to node-1'],
-    ],
-    [
-      SERVERS,
-      'mode: one-way, break_link: { from: node-0, to: node-1 }',
-      'both ways',
-      ['break_link from node-0, to node-1'],
-    ],
-    [
-      MEMBERS,
-      'every: 2s, times: 3, partition: [node-0, rest]',
-      'add "for"',
-      ['partition node-0 | rest'],
-    ],
-    [
-      SERVERS,
-      'every: 2s, times: 3, clock_skew: { nodes: node-0, by: 1s }',
-      'do not add up',
-      ['clock_skew node-0, by 1s'],
-    ],
-    [
-      SERVERS,
-      'every: 2s, times: 2, forget: node-1 }, { at: 9s, kill: node-1',
-      'no ring entry',
-      ['kill node-1', 'forget instances node-1'],
-    ],
-    [PRODUCT, 'forget: { instances: q, by: i-0 }', 'no ring entry', []],
-    [PRODUCT, 'forget: component querier', 'no ring entry', []],
+    [MEMBERS, 'every: 2s, times: 3, partition: [node-0, rest]', 'add "for"'],
+    [MEMBERS, 'every: 2s, times: 3, pause: node-0', 'add "for"'],
+    [SERVERS, 'every: 2s, times: 3, clock_skew: { nodes: node-0, by: 1s }', 'do not add up'],
+    [SERVERS, 'every: 2s, times: 2, forget: node-1 }, { at: 9s, kill: node-1', 'no ring entry'],
+    [PRODUCT, 'forget: { instances: q, by: i-0 }', 'no ring entry'],
+    [PRODUCT, 'forget: component querier', 'no ring entry'],
     [
       MEMBERS,
       'every: 2s, times: 3, partition: [zone a, rest] }, { at: 11s, scale: { add: 1 }',
       'add "for"',
-      ['partition zone a | rest', 'scale add 1'],
     ],
-    [PRODUCT, 'forget: [q, i-1]', 'skipped q', ['forget instances i-1']],
-  ])('%s: %s', async (world, entry, warning, labels) => {
-    const result = await run(world, `{ at: 10s, ${entry} }`);
-    expect(result).toMatchObject({ warnings: [expect.stringContaining(warning)], labels });
-    expect(result.timeline).toHaveLength(labels.length);
+    [PRODUCT, 'forget: [q, i-1]', 'skipped q'],
+  ])('%s: %s', async (world, entry, reason) => {
+    expectFailure(await run(world, `{ at: 10s, ${entry} }`), reason);
   });
 
   test.each([
-    ['kill: [node-1, node-2]', ['kill node-2']],
-    ['pause: [node-1, node-2], for: 1s', ['pause node-2']],
-    ['partition: [[node-1, node-2], rest]', ['partition node-2 | rest']],
-    ['slow_cpu: { nodes: [node-1, node-2], turn: 1ms }, for: 1s', ['slow_cpu node-2, turn 1ms']],
-    ['replace_machine: node-1', []],
-    ['start: all', []],
-  ])('after node-1 is lost: %s', async (entry, labels) => {
+    'kill: [node-1, node-2]',
+    'pause: [node-1, node-2], for: 1s',
+    'partition: [[node-1, node-2], rest]',
+    'slow_cpu: { nodes: [node-1, node-2], turn: 1ms }, for: 1s',
+    'replace_machine: node-1',
+    'ip_reuse: { of: node-1, name: other }',
+    'start: all',
+  ])('after node-1 is lost: %s', async (entry) => {
     const result = await run(MEMBERS, `${LOSE}, { at: 10s, ${entry} }`);
-    expect(result.warnings).toEqual([
-      expect.stringMatching(/^timeline\.1 \(10s .*skipped (node-1|all)/),
-    ]);
-    expect(result.labels?.slice(1)).toEqual(labels);
-    expect(result.timeline?.slice(1)).toEqual(labels.map((text) => expect.stringContaining(text)));
-    expect(result.faults?.slice(1).flatMap(({ nodes }) => nodes)).not.toContain('node-1');
+    expectFailure(result, /^timeline\.1 \(10s .*skipped (node-1|all)/);
   });
 
   test.each([
@@ -158,16 +157,15 @@ describe('what cannot be injected warns, and is not listed', () => {
       'replaced the skew',
     ],
   ])('%s', async (entries, warning) => {
-    expect((await run(MEMBERS, entries)).warnings).toEqual([expect.stringContaining(warning)]);
+    expectFailure(await run(MEMBERS, entries), warning);
   });
 
-  test('in the text, JSON and HTML reports, and the run still passes', async () => {
+  test('although its assertions hold, and the text, JSON and HTML reports say why', async () => {
     const entry = '{ at: 5s, for: 1s, link: { corrupt: 1% } }';
     const result = await run(`${SERVERS}, assert: [members == 3 within 5s after heal]`, entry);
-    expect(result.passed).toBe(true);
+    expect(result.passed).toBe(false);
     for (const report of [summaryText, runJson, runHtml])
       expect(report(result)).toContain('timeline.0.link.corrupt: not injected');
-    expect(result.timeline).toEqual([]);
   });
 });
 

@@ -152,7 +152,8 @@ async function observe(path: string, yaml: string) {
   try {
     const result = await runScenario(readScenario(path, yaml), { onCluster });
     const { program, nodes, samples, traceSha256, verdicts, warnings = [] } = result;
-    if (verdicts.length > 0) throw new Error(verdicts[0].found);
+    const crash = verdicts.find(({ text }) => text !== 'the scenario ran as written');
+    if (crash) throw new Error(crash.found);
     const seen = program ? [program.logs, program.lives] : [traceSha256, nodes, samples];
     return { warnings, seen: JSON.stringify(seen) };
   } catch (error) {

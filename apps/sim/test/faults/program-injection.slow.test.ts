@@ -1,5 +1,5 @@
 import { dirname, join } from 'node:path';
-import { describe, expect, onTestFinished, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { readScenario, runScenario } from '../../src/index.ts';
 import { simulate } from '../../src/test/index.ts';
 import { program, programFiles, SERVICE } from '../program/program.ts';
@@ -60,15 +60,6 @@ test.each([
   expect(warnings).toEqual(warning ? [expect.stringContaining(warning)] : []);
 });
 
-test('the printed timeline leaves out a name that no repetition has hit', async () => {
-  const { timeline } = await run(
-    '',
-    `{ at: 2s, replace_machine: node-1 }, { at: 3s, kill: node-0, for: 7s }, { at: 8s, silence_connections: all },
-      { at: 9s, for: 1s, every: 5s, times: 2, kill: [node-0, node-1, node-2] }`,
-  );
-  expect(timeline?.slice(2)).toEqual(['9s kill node-0, node-2 for 1s, 2 times, every 5s']);
-});
-
 test('a one-way break from the rest covers a new replica, and spares the links inside the group', async () => {
   const { lines } = await run(
     `import { connect, createServer } from 'node:net';
@@ -96,37 +87,40 @@ test('a replica is isolated after 20 s without joining, and not before', async (
     '{ at: 5s, break_fake: { name: ./db.mjs, fault: partition } }, { at: 10s, restart: node-1 }',
     `duration: 31s, assert: [${['29s', '30s'].flatMap((at) => assertions.map((text) => `${text} at ${at}`))}]`,
   );
-  expect(verdicts.map(({ held }) => held)).toEqual([true, true, true, false, false, false]);
+  expect(verdicts.slice(0, 6).map(({ held }) => held)).toEqual([
+    true,
+    true,
+    true,
+    false,
+    false,
+    false,
+  ]);
 });
 
 describe('a test', () => {
-  /** The warnings of the real process since the call. */
-  function warnings(): () => Promise<readonly string[]> {
-    const texts: string[] = [];
-    const listener = ({ message, code }) => code === 'ML_SIM_USAGE' && texts.push(message);
-    process.on('warning', listener);
-    onTestFinished(() => void process.off('warning', listener));
-    return () => new Promise((resolve) => process.nextTick(() => resolve(texts)));
-  }
-
-  test('steps the clock of each replica in a list, and is warned of one that is gone', async () => {
-    const [sim, warned] = [await simulate({ program: program(SERVICE) }), warnings()];
+  test('steps the clock of each replica in a list, and of none if one is gone', async () => {
+    const sim = await simulate({ program: program(SERVICE) });
     const replicas = sim.replicas;
     await sim.replaceMachine('node-2');
-    sim.clockSkew(replicas, '48h');
+    expect(() => sim.clockSkew(replicas, '24h')).toThrow('a machine that is gone');
+    sim.clockSkew(replicas.slice(0, 2), '48h');
     const times = await Promise.all(sim.replicas.map((replica) => replica.call('now')));
     expect(times.map((ms) => new Date(ms).getUTCDate())).toEqual([3, 3, 1]);
-    expect(await warned()).toEqual([expect.stringContaining('clockSkew() skips node-2')]);
   });
 
-  test('is warned of an argument that a method ignores', async () => {
-    const [sim, warned] = [await simulate({ program: program(SERVICE) }), warnings()];
-    await sim.restart('node-0', { address: 'new' });
+  test('cannot pass an argument that a method would ignore', async () => {
+    const sim = await simulate({ program: program(SERVICE) });
+    expect(() => sim.restart('node-0', { address: 'new' })).toThrow(
+      'restart() takes no argument 2',
+    );
+    expect(() => sim.partition('node-1', {}, '5s')).toThrow('partition() takes no argument 3');
     sim.slowCpu('node-1', { turn: 1 }).heal();
-    sim.partition('node-1', {}, '5s');
-    expect(await warned()).toEqual([
-      expect.stringContaining('restart() ignores argument 2'),
-      expect.stringContaining('partition() ignores argument 3'),
-    ]);
+  });
+
+  test('cannot silence connections that do not exist', async () => {
+    const sim = await simulate({ program: program(SERVICE) });
+    expect(() => sim.silenceConnections('node-0')).toThrow(
+      'no connection between replicas is open',
+    );
   });
 });

@@ -56,12 +56,17 @@ describe('the nodes of a product', () => {
       - { at: 20s, clock_skew: { nodes: node-2, by: 2h }, for: 10s }
       - { at: 40s, restart: { nodes: node-2, address: new }, for: 2m }
       - { at: 50s, forget: { instances: node-2 } }`;
-    await expectVerdicts(`${INGESTERS}\nduration: 3m\n${timeline}`, {
-      'unhealthy instances == 0 at 150s': true,
-      'instances == 3 at 150s': true,
-      'writes succeed at 150s': /% of writes/,
-      'start failures == 1': true,
-    });
+    await expectVerdicts(
+      `${INGESTERS}\nduration: 3m\n${timeline}`,
+      {
+        'unhealthy instances == 0 at 150s': true,
+        'instances == 3 at 150s': true,
+        'writes succeed at 150s': /% of writes/,
+        'start failures == 1': true,
+      },
+      's',
+      /skipped node-2 .*changed nothing/,
+    );
   });
 
   test('forget all others if one clock is far ahead', async () => {
@@ -160,7 +165,7 @@ describe('requests', () => {
 
   test('are judged on a ring of ml-servers too', async () => {
     await expectVerdicts(
-      `nodes: [{ ${zones} }]\nconfig: { ring.replication-factor: 3 }\n${twoZonesLost}`,
+      `nodes: [{ ${zones} }]\nconfig: { ring.lifecycler: classic }\n${twoZonesLost}`,
       {
         'writes succeed after 10s': /^not at 30s: on node-0, 100% of writes/,
       },

@@ -98,7 +98,7 @@ describe('a scenario with a product', () => {
       'nodes: [{}, { product: ml-server, config: { ring.num-tokens: 7 } }, { product: tempo }]';
     const { groups } = read(`product: pyroscope\n${config}\n${nodes}`, { set: [`${FACTOR}=2`] });
     expect(groups.map(({ config }) => config.memberlist.gossipNodes)).toEqual([5, 5, 5]);
-    expect(groups.map(({ config }) => config.ring.replicationFactor)).toEqual([2, 1, 1]);
+    expect(groups.map(({ config }) => config.ring.replicationFactor)).toEqual([2, 3, 1]);
     expect(groups[1].config.ring.numTokens).toBe(7);
   });
 

@@ -2,16 +2,16 @@ import { expect } from 'vitest';
 import { readScenario, runScenario } from '../../src/index.ts';
 
 /** Runs a scenario, and expects each assertion to hold, or to fail with a reason that matches. */
-export async function expectVerdicts(yaml, expected, source = 's') {
+export async function expectVerdicts(yaml, expected, source = 's', uninjected = undefined) {
   const assert = JSON.stringify(Object.keys(expected));
   const result = await runScenario(
     readScenario(source, `description: x\nassert: ${assert}\n${yaml}`),
   );
   expect(result.verdicts.map(({ text, held, found }) => [text, held || found])).toEqual(
-    Object.entries(expected).map(([text, one]) => [
-      text,
-      one === true || expect.stringMatching(one),
-    ]),
+    Object.entries({
+      ...expected,
+      ...(uninjected && { 'the scenario ran as written': uninjected }),
+    }).map(([text, one]) => [text, one === true || expect.stringMatching(one)]),
   );
   return result;
 }

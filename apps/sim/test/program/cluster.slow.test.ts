@@ -7,7 +7,7 @@ const sizes = (sim: Simulation): unknown[] => sim.replicas.map(({ members }) => 
 test('replicas find each other through DNS, unless one has another secret', async () => {
   const sim = await simulate({
     program: program(`import { joinCluster } from '@ml/cluster';
-      const cluster = await joinCluster({ join: 'dns+shop:7946', secret: process.env.SECRET ?? 'plaintext' });
+      const cluster = await joinCluster({ join: 'dns+shop:7946', secret: process.env.SECRET });
       export const address = () => cluster.address;`),
     env: ({ index }) => ({
       SECRET: (index < 2 ? '0123456789abcdef' : 'fedcba9876543210').repeat(4),
@@ -44,15 +44,14 @@ test('a nightly job is tested without waiting for its hour', async () => {
 
 test('replicas share the protocol code, but not the cluster or its log', async () => {
   const file = program(`import { joinCluster, RemoteError } from '@ml/cluster';
-    await joinCluster({ secret: 'plaintext', join: 'dns+shop:7946' });
+    await joinCluster({ secret: 'plaintext', join: 'dns+shop:7946', log: console });
     export const mark = () => (RemoteError.marks = (RemoteError.marks ?? 0) + 1);`);
   const [sim, again] = [await simulate({ program: file }), await simulate({ program: file })];
   expect(again.record()).toEqual(sim.record());
   expect(await sim.replica('node-0').call('mark')).toBe(1);
   expect(await sim.replica('node-1').call('mark')).toBe(2);
   expect(new Set(sim.replicas.map(({ memberId }) => memberId)).size).toBe(3);
-  // Each warns that it has no secret.
-  expect(new Set(sim.logs(/secret/).map(({ replica }) => replica)).size).toBe(3);
+  expect(new Set(sim.logs().map(({ replica }) => replica)).size).toBe(3);
 });
 
 const STATE = `import { joinCluster } from '@ml/cluster';

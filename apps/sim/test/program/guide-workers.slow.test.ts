@@ -12,7 +12,7 @@ const start = (JOIN) =>
     program: program(worker),
     replicas: 1,
     allowCrashes: true,
-    env: { HOST: '0.0.0.0', PORT: '80', JOIN },
+    env: { HOST: '0.0.0.0', PORT: '80', CLUSTER_SECRET: 'plaintext', JOIN },
   });
 
 test("the guide's worker gets ready as the first of its cluster", async () => {

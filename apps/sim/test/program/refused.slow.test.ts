@@ -11,7 +11,7 @@ const WORKER = `
   import { joinKv } from '@ml/kv/node';
   import { joinRing } from '@ml/ring';
   const { role, ...given } = JSON.parse(process.env.OPTIONS);
-  const options = { join: 'dns+workers:7946', ...given };
+  const options = { join: 'dns+workers:7946', secret: 'plaintext', ...given };
   let [member, kv, starts] = [undefined, undefined, 0];
   if (role === 'proxy') createServer((socket) => socket.destroy()).listen(7946);
   else {
@@ -90,11 +90,11 @@ test('a newcomer names overload as a cause, and joins when the seed accepts a st
 });
 
 test.each([{ joinWaitMs: 30_000 }, { role: 'cluster', kv: { joinWaitMs: 30_000 } }])(
-  '%j bounds the wait',
+  '%j does not end the wait',
   async (limit) => {
     const { after } = await deploy({ secret: OLD }, { secret: NEXT, ...limit });
-    expect((await after('25s')).reason).toContain('refuses this member');
-    expect(await after('25s')).toMatchObject({ reason: undefined, valuesWait: false });
+    const reason = expect.stringContaining('refuses this member');
+    expect(await after('5m')).toMatchObject({ reason, valuesWait: true, starts: 0 });
   },
 );
 
@@ -118,6 +118,5 @@ test.each([
 
 test.each([{}, { secret: OLD }])('a proxy without a backend does not hold up %j', async (added) => {
   const { after } = await deploy({ role: 'proxy' }, added);
-  expect(await after('1s')).toMatchObject({ starts: 1 });
-  expect(await after('15s')).toMatchObject({ reason: undefined, valuesWait: false });
+  expect(await after('16s')).toMatchObject({ reason: undefined, valuesWait: false, starts: 1 });
 });

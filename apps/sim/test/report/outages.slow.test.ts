@@ -1,10 +1,11 @@
+import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
+import { codeBlocks } from '../../../../tools/code-blocks.ts';
 import { PeriodLog, periodLines } from '../../src/checks/periods.ts';
 import { readScenario, runScenario } from '../../src/index.ts';
 import { runJson } from '../../src/report/json.ts';
 import { runHtml } from '../../src/report/run-html.ts';
 import { summaryText } from '../../src/report/summary.ts';
-import { canOmitTokens } from '../../src/scenario/product/spare-tokens.ts';
 
 const run = (yaml, options = {}) =>
   runScenario(readScenario('s', `description: x\n${yaml}`), options);
@@ -103,25 +104,47 @@ test('an idle run prints what it does not model only if asked', async () => {
   expect(summaryText(result, true)).toMatch(/not modelled: object storage/);
 });
 
-test.each([
-  ['nodes: 50', true],
-  ['nodes: 49', false],
-  ['nodes: 50\nassert: [bytes per node < 1MB/s]', false],
-  ['nodes: 50\nnetwork: { bandwidth: 1MB/s }', false],
-  ['nodes: 50\ntimeline: [{ at: 1s, link: { loss: 1% } }]', false],
-])('a run omits tokens only if it is large, and sizes cannot matter: %j', (yaml, omits) => {
-  const { text } = readScenario('s', `description: x\nproduct: pyroscope\nduration: 1m\n${yaml}`);
-  expect(canOmitTokens(text)).toBe(omits);
+test('byte counts do not depend on the assertions', async () => {
+  const nodes =
+    '[{ component: compactor, count: 2 }, { component: querier, count: 48, started: false }]';
+  const bytesWith = async (assertion) => {
+    const result = await run(
+      `product: mimir\nnodes: ${nodes}\nduration: 10s\nassert: [${assertion}]`,
+    );
+    return result.nodes.map(({ traffic }) => traffic);
+  };
+  expect(await bytesWith('deaths == 0')).toEqual(await bytesWith('bytes per node < 1MB/s'));
 });
 
-test('a run that omits tokens says so, and its report shows no traffic', async () => {
-  const result = await run(
-    'product: mimir\nnodes: [{ component: compactor, count: 2 }, { component: querier, count: 48, started: false }]\nduration: 1s',
-  );
-  expect(result.software.ringsWithoutTokens).toEqual(['compactor']);
-  expect(
-    timelineOf(result)
-      .charts.map(({ title }) => title)
-      .join(),
-  ).not.toContain('kB');
+describe("the README's scenario", () => {
+  const readme = readFileSync(new URL('../../../../README.md', import.meta.url), 'utf8');
+  const { code } = codeBlocks(readme).find(({ language }) => language === 'yaml');
+  const withOneReplica = code.replace('replication_factor: 3', 'replication_factor: 1');
+  const headlinesOf = (result) => [
+    summaryText(result).split('\n')[0],
+    /<h1.*?<\/h1>/.exec(runHtml(result))[0],
+  ];
+
+  test('passes without an outage', async () => {
+    expect(headlinesOf(await runScenario(readScenario('s', code)))).toEqual([
+      'passed: 3 of 3 assertions held',
+      '<h1 class="ok">All 3 assertions held</h1>',
+    ]);
+  });
+
+  test('fails with one replica', async () => {
+    const { verdicts } = await runScenario(readScenario('s', withOneReplica));
+    expect(verdicts.filter(({ held }) => !held)).toMatchObject([
+      { text: 'writes succeed after 30s' },
+    ]);
+  });
+
+  test('has that outage in its headline even if no assertion asks', async () => {
+    const result = await runScenario(
+      readScenario('s', withOneReplica.replace(/.*writes succeed.*/, '')),
+    );
+    expect(result.passed).toBe(true);
+    for (const headline of headlinesOf(result))
+      expect(headline).toMatch(/held, but up to [\d.]+% of writes failed for [\d.]+s/);
+  });
 });

@@ -33,7 +33,7 @@ describe('an assertion fails when it has nothing to measure', () => {
     ['{at: 50s, rolling_update: {pause: 1m}}', healed, 'there was no heal'],
   ])('[%s] %s', async (entries, assertion, found) => {
     const { verdicts } = await run(zones(entries, assertion));
-    expect(verdicts).toMatchObject([{ held: false, found: expect.stringContaining(found) }]);
+    expect(verdicts[0]).toMatchObject({ held: false, found: expect.stringContaining(found) });
   });
 
   test('no node ever runs', async () => {
@@ -219,6 +219,7 @@ test('a ring that looks healthy is undecided if the run ends before its heartbea
 description: x
 nodes: 3
 duration: 60s
+config: {ring: {heartbeat_timeout: 1m}}
 timeline: [{at: 20s, partition: [node-0, rest]}]
 assert: [unhealthy instances == 0 within 20s after 20s]`);
   expect(undecided).toEqual([expect.stringContaining('before the fault took effect')]);

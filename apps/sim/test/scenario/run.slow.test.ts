@@ -154,7 +154,7 @@ timeline:
   - {at: 46s, link: {zones: [z1, z2], latency: 30ms}, for: 5s, every: 10s, times: 2}
   - {at: 47s, link: {nodes: b-1, loss: 5%}, for: 5s}
   - {at: 50s, dns: {fault: selfOnly, nodes: zone z1}, for: 5s}
-  - {at: 60s, ip_reuse: {of: b-2, name: c, config: {memberlist: {cluster_label: other}}}}
+  - {at: 60s, ip_reuse: {of: b-2, name: c, cluster: other, config: {memberlist: {cluster_label: other}}}}
   - {at: 70s, scale: {add: 2, remove: 1, zone: z2}}
   - {at: 80s, config: {nodes: a-0, set: {memberlist: {gossip_nodes: 2}}}}
   - {at: 90s, rolling_update: {nodes: [b-0, b-1], pause: 5s}}
@@ -176,7 +176,7 @@ describe('full nodes', () => {
 description: readiness, forgetting and competing writes
 nodes: 3
 duration: 60s
-config: {ring: {num_tokens: 4, heartbeat_timeout: 10s}}
+config: {ring: {lifecycler: classic, num_tokens: 4, heartbeat_timeout: 10s}}
 workload: {every: 2s, writers: 2, burst: 4, until: 25s}
 timeline:
   - {at: 30s, kill: node-2}
@@ -200,7 +200,9 @@ assert:
 
   test('report when they are ready, can be forgotten by hand, and lose no competing write', async () => {
     const result = await run(yaml);
-    expect(result.verdicts.filter(({ held }) => !held)).toEqual([]);
+    expect(result.verdicts.filter(({ held }) => !held)).toMatchObject([
+      { found: expect.stringMatching(/^timeline.2 .*had no ring entry/) },
+    ]);
     const notes = result.events.flatMap(({ event }) => (event.type === 'note' ? [event.text] : []));
     expect(notes).toContainEqual(expect.stringMatching(/^node-0 could not forget node-2: /));
   });

@@ -14,7 +14,7 @@ afterAll(() => rmSync(folder, { recursive: true }));
 const SIDECAR = `
 server: { http_listen_address: 127.0.0.1, admin_token_file: /run/token }
 memberlist: { join_members: [dns+web.internal:7946], bind_addr: [127.0.0.1] }
-ring: { instance_id: web-1, instance_addr: 127.0.0.1, instance_port: 8000, lifecycler: basic }
+ring: { instance_id: web-1, instance_addr: 127.0.0.1, instance_port: 8000, replication_factor: 1 }
 health_check: { url: 'http://127.0.0.1:8000/', failures: 5 }
 secret: { file: /run/secret }`;
 
@@ -65,3 +65,16 @@ test('real join addresses in a block get a warning', () => {
     expect.stringContaining('no node can join'),
   ]);
 });
+
+test.each([
+  ['final_sleep: 1s', { lifecycler: 'classic', finalSleepMs: 1000 }],
+  ['final_sleep: 1s, lifecycler: basic', { lifecycler: 'basic', finalSleepMs: 0 }],
+])(
+  'a stored scenario with the ring settings %s opens, and is told what to write',
+  (ring, expected) => {
+    const yaml = `{ description: x, nodes: 3, duration: 1m, assert: [deaths == 0], config: { ring: { ${ring} } } }`;
+    const { scenario, warnings } = inspectScenario('s', yaml);
+    expect(scenario.config.ring).toMatchObject(expected);
+    expect(warnings).toEqual([expect.stringContaining('"lifecycler: classic"')]);
+  },
+);

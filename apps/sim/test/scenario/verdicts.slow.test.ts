@@ -159,7 +159,7 @@ describe('a run cannot tell', () => {
   test.each([
     ['members == 4 within 60s after 30s', '31s'],
     ['members == 4 within 60s after 29s', '2m'],
-  ])('whether %s in a run of %s, which --strict fails', async (text, duration) => {
+  ])('whether %s in a run of %s, which fails', async (text, duration) => {
     const file = programFiles({
       's.yaml': yamlOf({ ...FAST, duration, timeline: [KILL], assert: [text] }),
     });
@@ -168,8 +168,7 @@ describe('a run cannot tell', () => {
       ['run', file, `--html=${file}.html`],
       ['sweep', file, '--workers=1', '--vary=gossip-nodes=3'],
     ]) {
-      expect(await mlSim(argv)).toMatchObject({ code: 0, out });
-      expect(await mlSim([...argv, '--strict'])).toMatchObject({ code: 1, out });
+      expect(await mlSim(argv)).toMatchObject({ code: 1, out });
     }
   });
 });

@@ -50,20 +50,20 @@ describe('ml-sim sweep', () => {
 
   test('names the best combination, marks the best values, and leaves out empty columns', async () => {
     const [idle, html] = [join(folder, 'idle.yaml'), join(folder, 'idle.html')];
-    const timeline = 'timeline: [{ at: 5s, link: { corrupt: 1% } }]';
+    const timeline = 'timeline: [{ at: 5s, for: 1s, block: { from: node-0, to: node-1 } }]';
     writeFileSync(idle, SCENARIO.replace(/workload.*/s, `${timeline}\nassert: [deaths == 0]`));
     const vary = ['--vary', 'memberlist.pull_push_interval=1s,30s', '--workers', '1'];
     const { out } = await mlSim(['sweep', idle, ...vary, '--html', html]);
     expect(out).toMatch(/^pull_push_interval +held +oldest heartbeat +traffic per node/m);
     expect(out.match(/^ +\d+s .*B\/s \*/gm)).toEqual([expect.stringMatching(/^ +30s/)]);
-    expect(out.match(/^WARN +timeline.0.link.corrupt/gm)).toHaveLength(1);
+    expect(out.match(/^WARN +timeline.0.block/gm)).toHaveLength(1);
     const page = readFileSync(html, 'utf8');
     expect(page).toMatch(/<h1>(Fastest|Cheapest)/);
     expect(page).toMatch(
       /<h\d>(Fastest and c|C)heapest: [^<]*<\/h\d><pre>memberlist.pull_push_interval=30s</,
     );
     expect(page).toMatch(/<td class="best">[\d.]+ k?B\/s</);
-    for (const text of ['including its start', 'a workload', 'timeline.0.link.corrupt'])
+    for (const text of ['including its start', 'a workload', 'timeline.0.block'])
       expect(page).toContain(text);
   });
 

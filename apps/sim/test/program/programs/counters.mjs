@@ -13,6 +13,7 @@ const {
 } = process.env;
 const cluster = await joinCluster({
   label: 'shop',
+  secret: 'plaintext',
   join: JOIN,
   port: Number(CLUSTER_PORT),
   detector: DETECTOR,
