@@ -1,3 +1,4 @@
+import { promisify } from 'node:util';
 import Keyv from 'keyv';
 import { Server } from 'socket.io';
 import { expect, test } from 'vitest';
@@ -26,51 +27,60 @@ function fastifyHit(cluster, windowMs, max) {
 const nestHit = (cluster, ...numbers) =>
   throttlerStorage(cluster).increment('ann', ...numbers, 'default');
 
-test.each([UNSET, undefined, null, '', '15m'])(
-  'a window of %o is a minute, with a warning',
+test.each([UNSET, undefined, null, '', '15m', '1000', 0, -1])(
+  'a window of %o is refused',
   async (value) => {
-    const { result, warnings } = await run(async (cluster, windowMs) => {
-      const store = rateLimitStore(cluster);
-      void store.init({ windowMs });
-      return [
-        (await store.increment('ann')).resetTime - cluster.kv.runtime.clock.unixMs(),
-        await fastifyHit(cluster, windowMs, 5),
-        (await nestHit(cluster, windowMs, 5, 0)).timeToExpire * 1000,
-      ];
-    }, value);
-    expect(result).toEqual(Array(3).fill(expect.closeTo(60_000, -1)));
-    expect(warnings).toEqual(Array(3).fill(expect.stringContaining('the window is one minute')));
+    const programs = [
+      (cluster, windowMs) => rateLimitStore(cluster).init({ windowMs }),
+      (cluster, windowMs) => fastifyHit(cluster, windowMs, 5),
+      (cluster, windowMs) => nestHit(cluster, windowMs, 5, 0),
+    ];
+    for (const program of programs)
+      await expect(run(program, value)).rejects.toThrow('use milliseconds above 0');
   },
 );
 
+test('each hit fails after a refused init(), whose error express-rate-limit only logs', async () => {
+  const hit = (cluster, limit) => {
+    const store = rateLimitStore(cluster);
+    expect(() => store.init({ windowMs: 1000, limit })).toThrow('limit is NaN');
+    return store.increment('ann');
+  };
+  await expect(run(hit, UNSET)).rejects.toThrow('limit is NaN');
+});
+
 test.each([
-  ['empty window', 0, '1000', (cluster, windowMs) => rateLimitStore(cluster).init({ windowMs })],
+  ['limit is the string 5', '5', 5, (cluster, limit) => nestHit(cluster, 1000, limit, 0)],
   [
-    'limit is not',
+    'points is a string',
+    '2',
+    2,
+    (cluster, points) => rateLimiter(cluster, { points: 5, duration: 1 }).consume('ann', points),
+  ],
+  [
+    'limit is NaN',
     UNSET,
     () => 5,
     (cluster, limit) => rateLimitStore(cluster).init({ windowMs: 1, limit }),
   ],
-  ['max is not', undefined, 0, (cluster, max) => fastifyHit(cluster, 1000, max)],
-  ['limit is not', UNSET, 5, (cluster, limit) => nestHit(cluster, 1000, limit, 0)],
-  ['blockDuration is not', UNSET, 0, (cluster, blockMs) => nestHit(cluster, 1000, 5, blockMs)],
+  ['max is undefined', undefined, 0, (cluster, max) => fastifyHit(cluster, 1000, max)],
+  ['limit is NaN', UNSET, 5, (cluster, limit) => nestHit(cluster, 1000, limit, 0)],
+  ['blockDuration is NaN', UNSET, 0, (cluster, blockMs) => nestHit(cluster, 1000, 5, blockMs)],
   [
-    'blockDuration is not',
+    'blockDuration is NaN',
     UNSET,
     9,
     (cluster, blockDuration) => rateLimiter(cluster, { points: 1, duration: 1, blockDuration }),
   ],
-  [
-    'never expire',
-    UNSET,
-    undefined,
-    (cluster, ttl) => new Keyv({ store: keyvStore(cluster) }).set('a', 1, ttl),
-  ],
+  ['ttl is NaN', UNSET, undefined, (cluster, ttl) => keyvStore(cluster).set('a', '1', ttl)],
   [
     'maxAge or expires',
     UNSET,
     4e12,
-    (cluster, at) => sessionStore(cluster).set('id', { cookie: { expires: new Date(at) } }),
+    (cluster, at) => {
+      const store = sessionStore(cluster);
+      return promisify(store.set).call(store, 'id', { cookie: { expires: new Date(at) } });
+    },
   ],
   [
     'maxDisconnectionDuration',
@@ -82,8 +92,13 @@ test.each([
         connectionStateRecovery: { maxDisconnectionDuration },
       }),
   ],
-  ['names no job', 'true', true, (cluster, atMostOnce) => cluster.once({ atMostOnce })],
-  ['names no job', [undefined], ['backup'], (cluster, noOverlap) => cluster.once({ noOverlap })],
+  ['an array of job names', 'true', true, (cluster, atMostOnce) => cluster.once({ atMostOnce })],
+  [
+    'an array of job names',
+    [undefined],
+    ['backup'],
+    (cluster, noOverlap) => cluster.once({ noOverlap }),
+  ],
   [
     'different windows',
     2,
@@ -93,6 +108,32 @@ test.each([
       for (const windowMs of [1, second]) void store.init({ windowMs });
     },
   ],
+  [
+    'another job of that name',
+    'backup',
+    'stopped',
+    (cluster, second) => {
+      const jobs = cluster.once();
+      jobs.every('stopped', 1000, () => {}).stop();
+      for (const name of ['backup', second]) jobs.every(name, 1000, () => {});
+    },
+  ],
+  [
+    'another job of that name',
+    () => 2,
+    () => 1,
+    async (cluster, second) => {
+      const jobs = cluster.once({ voters: 1 });
+      const due = new Date(cluster.kv.runtime.clock.unixMs());
+      for (const job of [() => 1, second]) await jobs.run('backup', due, job);
+    },
+  ],
+])('"%s" is thrown for %o, and not for %o', async (text, wrong, right, program) => {
+  await expect(run(program, wrong)).rejects.toThrow(text);
+  expect((await run(program, right)).warnings).toEqual([]);
+});
+
+test.each([
   [
     'the same max and timeWindow',
     1,
@@ -127,26 +168,6 @@ test.each([
     async (cluster, second) => {
       for (const namespace of ['prices', second])
         await Object.assign(new Keyv({ store: keyvStore(cluster) }), { namespace }).set('a', 1);
-    },
-  ],
-  [
-    'the same name',
-    'backup',
-    'stopped',
-    (cluster, second) => {
-      const jobs = cluster.once();
-      jobs.every('stopped', 1000, () => {}).stop();
-      for (const name of ['backup', second]) jobs.every(name, 1000, () => {});
-    },
-  ],
-  [
-    'the same name',
-    () => 2,
-    () => 1,
-    async (cluster, second) => {
-      const jobs = cluster.once({ voters: 1 });
-      const due = new Date(cluster.kv.runtime.clock.unixMs());
-      for (const job of [() => 1, second]) await jobs.run('backup', due, job);
     },
   ],
 ])('"%s" is logged for %o, and not for %o', async (text, wrong, right, program) => {

@@ -289,7 +289,7 @@ class Money {
 }
 
 test.each(['a', 'b'])(
-  'a value reaches a handler in %s as a copy, and a loss gets one warning',
+  'a value reaches a handler in %s as a copy, and one that would lose data is refused',
   async (name) => {
     const world = new World();
     const [a, b] = await world.start(['a', 'b']);
@@ -311,22 +311,10 @@ test.each(['a', 'b'])(
     expect(sent[0]).toBeInstanceOf(Money);
     const circular: unknown[] = [];
     circular.push(circular);
-    for (const lossy of [new Map([[1, 2]]), new Set([1]), new Error('x'), /x/]) {
-      expect(await request('echo', { lossy })).toEqual({ lossy: {} });
-    }
-    expect(await request('echo', new Date('x'))).toEqual(new Date(0));
-    expect([await request('map'), await request('map')]).toEqual([{}, {}]);
-    const losses = [...a.log.lines, ...b.log.lines].filter(({ message }) =>
-      message.includes('loses data'),
-    );
-    expect(losses.map(({ fields }) => fields)).toMatchObject([{ topic: 'echo' }, { topic: 'map' }]);
-    for (const bad of [1n, circular, () => {}]) {
-      if (name === 'a') expect(await request('echo', { bad })).toEqual({ bad });
-      else await expect(request('echo', { bad })).rejects.toThrow(MessageDataError);
-    }
-    expect(
-      a.log.lines.filter(({ message }) => message.includes('only within this process')),
-    ).toHaveLength(name === 'a' ? 1 : 0);
+    const lossy = [new Map([[1, 2]]), new Set([1]), new Error('x'), /x/, new Date('x')];
+    for (const bad of [...lossy, 1n, circular, () => {}])
+      await expect(request('echo', { bad })).rejects.toThrow(MessageDataError);
+    await expect(request('map')).rejects.toThrow('an instance of Map');
     const state = { visits: 1 };
     a.cluster.send(cluster.self, 'news', state);
     state.visits = 2;

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { rateLimitStore } from '../src/adapters/rate-limit.ts';
 import { startCluster } from '../src/base/cluster-node.ts';
+import { DialFirewall } from './support/dial-firewall.ts';
 import { World } from './support/world.ts';
 
 /** Options of members that join through one name, whose answer a test sets. */
@@ -87,20 +88,116 @@ test('a silent address delays a cold start by 45 s, and a later member not at al
 });
 
 test.each([{ isDown: true }, { hosts: [] }])(
-  'with the DNS fault %j, a lone member runs no job for two minutes',
+  'with the DNS fault %j, a lone member runs no job and grants no lock, and says why',
   async (fault) => {
     const world = new World();
     const { zone, options } = dns('10.0.0.1');
     Object.assign(zone, fault);
     const [{ cluster, log }] = await world.start(['a'], options);
     cluster.once();
-    const hasQuorum = () => log.lines.some(({ message }) => message.includes('a quorum for jobs'));
-    await world.runtime.runFor(115_000);
-    expect(hasQuorum()).toBe(false);
+    cluster.locks();
+    const quorums = () => log.lines.filter(({ message }) => message.includes('a quorum for'));
+    await world.runtime.runFor(600_000);
+    expect(quorums()).toEqual([]);
+    const advice = expect.stringMatching(/name in join does not resolve.*restore DNS/i);
+    expect(cluster.status().reasons.slice(1)).toEqual([
+      { code: 'jobs', message: advice },
+      { code: 'locks', message: advice },
+    ]);
+    Object.assign(zone, { isDown: false, hosts: ['10.0.0.1'] });
     await world.runtime.runFor(10_000);
-    expect(hasQuorum()).toBe(true);
+    expect(quorums()).toHaveLength(2);
   },
 );
+
+test.each([12, 50, 90, 600])(
+  'a newcomer whose DNS fails for %i s answers nothing from its own emptiness',
+  async (seconds) => {
+    const world = new World(seconds, { latencyMs: [1, 40] });
+    const old = await oldMember(world, dns('10.0.0.1').options);
+    const payments = old.cluster.shardedMap('payments');
+    const keys = [...'abcdefgh'];
+    old.cluster.handle('who', () => 'old');
+    await world.runtime.settle(Promise.all(keys.map((key) => payments.set(key, 'paid'))));
+    const { zone, options } = dns('10.0.0.1', '10.0.0.2');
+    zone.isDown = true;
+    const [{ cluster }] = await world.start(['new'], options);
+    cluster.handle('who', () => 'new');
+    const map = cluster.shardedMap('payments');
+    const attempt = () =>
+      Promise.allSettled([
+        cluster.map('logins').get('ann'),
+        ...keys.map((key) => map.set(key, 'started', { ifAbsent: true })),
+        ...keys.map((key) => cluster.ask(key, 'who', undefined)),
+      ]);
+    const first = attempt();
+    await world.runtime.runFor(seconds * 1000);
+    const second = attempt();
+    zone.isDown = false;
+    const [early, late] = await world.runtime.settle(Promise.all([first, second]));
+    const owners = keys.map((key) => old.cluster.owner(key).name);
+    const right = [true, ...keys.map(() => false), ...owners];
+    const refusal = { code: 'ML_NOT_READY_IN_TIME', message: expect.stringContaining('SERVFAIL') };
+    expect(late).toMatchObject(right.map((value) => ({ value })));
+    expect(early).toMatchObject(
+      right.map((value) => (seconds > 60 ? { reason: refusal } : { value })),
+    );
+    const stored = await world.runtime.settle(Promise.all(keys.map((key) => payments.get(key))));
+    expect(stored).toEqual(keys.map(() => 'paid'));
+  },
+);
+
+test('a call that waits for the join rejects when the member closes', async () => {
+  const world = new World();
+  const [{ cluster }] = await world.start(['a'], dns().options);
+  const taking = cluster
+    .shardedMap('payments')
+    .set('a', 1, { ifAbsent: true })
+    .catch((error) => error);
+  await world.runtime.settle(cluster.close());
+  expect(await world.runtime.settle(taking)).toMatchObject({ code: 'ML_KV_CLOSED' });
+});
+
+test('a sole seed that restarts reads no empty map before the others have found it', async () => {
+  const world = new World();
+  const [seed, other] = await world.start(['seed', 'other']);
+  await world.runtime.settle(other.cluster.map('logins').set('ann', true));
+  await world.runtime.settle(seed.cluster.shutdown());
+  seed.kill();
+  const { cluster } = await world.runtime.settle(world.startOne('seed 2', {}, seed.host));
+  expect(await world.runtime.settle(cluster.map('logins').get('ann'))).toBe(true);
+});
+
+test.each([[[]], [['10.0.0.9']]])(
+  'the first calls of a first member succeed without ready(), with the dead addresses %j',
+  async (dead) => {
+    const world = new World();
+    world.network.partition(['10.0.0.1'], ['10.0.0.9']);
+    const { cluster } = await world.runtime.settle(
+      world.startOne('a', dns('10.0.0.1', ...dead).options),
+    );
+    const calls = Promise.all([
+      cluster.map('flags').set('beta', true, { waitForReplicas: true }),
+      cluster.map('flags').get('beta'),
+      cluster.shardedMap('codes').set('a', 1, { ifAbsent: true }),
+    ]);
+    expect(await world.runtime.settle(calls)).toEqual([undefined, true, true]);
+  },
+);
+
+test('a member whose advertised address nobody reaches is not ready', async () => {
+  const world = new World();
+  const firewall = new DialFirewall();
+  firewall.runtime = world.runtime;
+  firewall.block((_from, to) => to === '10.0.0.2', false);
+  const transport = firewall.guard(world.network.transport({ host: '10.0.0.1', port: 7946 }));
+  await world.start(['a'], { transport });
+  const [{ cluster }] = await world.start(['b']);
+  await world.runtime.runFor(60_000);
+  expect(cluster.status()).toMatchObject({ ready: false, reasons: [{ code: 'unreachable' }] });
+  firewall.block(() => false, false);
+  await world.runtime.settle(cluster.ready());
+});
 
 test('the last member waits for a replacement that DNS lists', async () => {
   const world = new World();

@@ -89,14 +89,14 @@ test('history and metrics show what happened, in every process', async () => {
 });
 
 describe('an interrupted run', () => {
-  test('starts again at once, but at most maxAttempts times, and is then reported lost', async () => {
+  test('starts again after its lease, but at most maxAttempts times, and is then reported lost', async () => {
     const { fleet, starts, work, runner, metric } = await start(5, { maxAttempts: 2 });
     void fleet.fire('import', work(60));
     for (const attempt of [1, 2]) {
       await fleet.wait(2);
       runner(attempt).kill();
+      await fleet.wait(33);
     }
-    await fleet.wait(5);
     expect(starts.map(({ context }) => context.attempt)).toEqual([1, 2]);
     expect([runner(2).once.restarts, metric('lost_total')]).toEqual([1, 1]);
     expect(fleet.logged).toContain('a scheduled run is lost');
@@ -119,7 +119,7 @@ describe('an interrupted run', () => {
     const { fleet, first, key, settle, metric } = await start(3);
     await settle(first.once.shouldRun(key('backup'), 30_000));
     first.kill();
-    await fleet.wait(65);
+    await fleet.wait(97);
     expect(metric('lost_total')).toBe(1);
   });
 

@@ -33,16 +33,8 @@ test.each([
   ' /data/x.db',
   '$DATA/x.db',
   '/data/x.db\r',
-])('%j, which a shell would have changed, is taken literally, with a warning', (given) => {
-  const log = recordingLogger();
-  expect(sqlitePathOf(given, log)).toBe(resolve(given));
-  expect(log.lines).toMatchObject([{ level: 'warn', fields: { path: resolve(given) } }]);
-});
-
-test('the parameters of a URL are named as ignored', () => {
-  const log = recordingLogger();
-  expect(sqlitePathOf('file:x.db?connection_limit=1', log)).toBe(resolve('x.db'));
-  expect(JSON.stringify(log.lines)).toContain('connection_limit');
+])('%j, which a shell would have changed, is refused', (given) => {
+  expect(() => sqlitePathOf(given, recordingLogger())).toThrow('which no shell has expanded');
 });
 
 test.each([
@@ -52,6 +44,7 @@ test.each([
   'file::memory:',
   'file:x?mode=memory',
   'file:x.db?mode=ro',
+  'file:x.db?connection_limit=1',
   'file:/data/',
   // Windows takes a host for a network share.
   ...(isWindows ? [] : ['file://data/x.db']),
@@ -70,22 +63,23 @@ test.each([
 });
 
 // Windows allows no colon in a name, so no such file exists there.
-test.skipIf(isWindows).each(['file:/data/x.db', 'sqlite:/data/x.db'])(
-  'the file that 0.1.0 made for %s stays in use, with a warning',
-  (given) => {
-    const folder = mkdtempSync(join(tmpdir(), 'ml-'));
-    const cwd = vi.spyOn(process, 'cwd').mockReturnValue(folder);
-    onTestFinished(() => {
-      cwd.mockRestore();
-      rmSync(folder, { recursive: true });
-    });
-    mkdirSync(join(folder, given, '..'), { recursive: true });
-    writeFileSync(join(folder, given), '');
-    const log = recordingLogger();
-    expect(existsSync(sqlitePathOf(given, log))).toBe(true);
-    expect(log.lines).toMatchObject([{ level: 'warn' }]);
-  },
-);
+test.skipIf(isWindows).each([
+  ['file:/data/x.db', 1],
+  ['sqlite:/data/x.db', 1],
+  ['~/x.db', 0],
+])('an existing file at the literal path %s stays in use', (given, warnings) => {
+  const folder = mkdtempSync(join(tmpdir(), 'ml-'));
+  const cwd = vi.spyOn(process, 'cwd').mockReturnValue(folder);
+  onTestFinished(() => {
+    cwd.mockRestore();
+    rmSync(folder, { recursive: true });
+  });
+  mkdirSync(join(folder, given, '..'), { recursive: true });
+  writeFileSync(join(folder, given), '');
+  const log = recordingLogger();
+  expect(existsSync(sqlitePathOf(given, log))).toBe(true);
+  expect(log.lines).toHaveLength(warnings);
+});
 
 test.each([
   ['--require ./a.cjs --no-warnings -r b', '--no-warnings'],

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import * as z from 'zod';
 import { MapValueError, type StandardSchema } from '../../src/index.ts';
-import { World, warningsOf } from '../support/world.ts';
+import { World } from '../support/world.ts';
 
 test('all members share a map, and see changes and deletions', async () => {
   const world = new World();
@@ -133,43 +133,49 @@ test('a program that changes a value it has read changes nothing for others', as
   expect(await b.cluster.map('limits').get('api')).toEqual(limit);
 });
 
-test('a value that loses data as JSON is stored, with one warning for each map', async () => {
+test.each([
+  [z.date(), new Date(0)],
+  [z.instanceof(Uint8Array), new Uint8Array(1)],
+  [z.array(z.number().optional()), [undefined]],
+  [undefined, { roles: new Set([1]) }],
+  [undefined, [new Map([[1, 2]])]],
+  [undefined, { cause: Object.assign(new Error('x'), { code: 1 }) }],
+  [undefined, { pattern: /x/ }],
+  [undefined, { user: Promise.resolve('ann') }],
+])('a value that loses data as JSON is refused: %#', async (schema, value) => {
   const [a] = await new World().start(['a']);
-  const cases = [
-    ['dated', z.date(), new Date(0), '1970-01-01T00:00:00.000Z'],
-    ['bytes', z.instanceof(Uint8Array), new Uint8Array(1), { 0: 0 }],
-    ['sparse', z.array(z.number().optional()), [undefined], [null]],
-    ['any', undefined, { roles: new Set([1]) }, { roles: {} }],
-  ] as const;
-  for (const [name, schema, value, stored] of [...cases, ...cases]) {
-    await a.cluster.map<unknown>(name, schema).set('x', value);
-    expect(await a.cluster.map(name).get('x')).toEqual(stored);
-  }
-  const warned = a.log.lines.filter(({ message }) => message.includes('loses data'));
-  expect(warned.map(({ fields }) => fields)).toMatchObject(cases.map(([map]) => ({ map })));
+  const map = a.cluster.map<unknown>('any', schema);
+  await expect(map.set('x', value)).rejects.toThrow('does not fit the map "any"');
+  expect(await map.size()).toBe(0);
+});
+
+test('a write after leave() is refused', async () => {
+  const world = new World();
+  const [a] = await world.start(['a', 'b']);
+  await world.runtime.settle(a.cluster.leave());
+  await expect(a.cluster.map('any').set('x', 1)).rejects.toMatchObject({ code: 'ML_KV_CLOSED' });
 });
 
 test("a schema's output need not be valid as its input", async () => {
   const [a] = await new World().start(['a']);
-  const schema = z.string().transform((text) => ({ length: text.length, note: undefined }));
+  const schema = z
+    .string()
+    .transform((text) => ({ length: text.length, note: undefined, at: new Date(0) }));
   const lengths = a.cluster.map<unknown>('lengths', schema);
   await lengths.set('x', 'four');
-  expect(await lengths.get('x')).toEqual({ length: 4 });
+  expect(await lengths.get('x')).toEqual({ length: 4, at: '1970-01-01T00:00:00.000Z' });
 });
 
-test('any string is a key, and a number counts as its string', async () => {
+test('any string is a key', async () => {
   const world = new World();
   const [a, b] = await world.start(['a', 'b']);
   const keys = ['', '__proto__', `${'long '.repeat(100)}\ud800`, '😀'];
   const map = a.cluster.map('');
   for (const key of keys) await map.set(key, JSON.parse('{"__proto__":"\\ud800"}'));
-  await map.set(7 as never, null);
   await expect(map.set(undefined as never, 1)).rejects.toThrow('the key is undefined');
-  expect(await map.get(undefined as never)).toBeUndefined();
   await world.runtime.runFor(100);
-  expect([...(await map.entries()).keys()]).toEqual([...keys, '7']);
+  expect([...(await map.entries()).keys()]).toEqual(keys);
   expect(await b.cluster.map('').entries()).toEqual(await map.entries());
-  expect(await b.cluster.map('').has('7')).toBe(true);
 });
 
 test('writes take effect in the order of their calls, awaited or not', async () => {
@@ -181,22 +187,12 @@ test('writes take effect in the order of their calls, awaited or not', async () 
 
 test.each([
   [{ ttl: 5 }, 'unknown option "ttl"'],
-  [60_000, 'the last argument is a number'],
-])('a write ignores the argument %o, with a warning', async (options, warning) => {
-  const world = new World();
-  const [a] = await world.start(['a']);
-  await a.cluster.map('any').set('x', 1, options as never);
-  await world.runtime.runFor(70_000);
-  expect(await a.cluster.map('any').get('x')).toBe(1);
-  expect(warningsOf(a)).toContainEqual(expect.stringContaining(warning));
-});
-
-test.each([
+  [60_000, 'the options are a number'],
   [{ ttlMs: 0 }, 'ttlMs is 0'],
   [{ ttlMs: Number.NaN }, 'ttlMs is NaN'],
-  [{ ttlMs: '5' }, 'ttlMs is a string'],
+  [{ ttlMs: '5' }, 'ttlMs is the string 5'],
   [{ timeoutMs: 5 }, 'timeoutMs needs waitForReplicas'],
-  [{ waitForReplicas: 2 }, 'must be true or false'],
+  [{ waitForReplicas: 2 }, 'use true or false'],
   [{ signal: AbortSignal.abort(new RangeError('too late')) }, 'too late'],
 ])('a write with the options %o is refused', async (options, message) => {
   const [a] = await new World().start(['a']);

@@ -39,13 +39,3 @@ test('valid options cause no warning in the layers that they are passed on to', 
   createDnsProvider({ log, timeoutMs: 100 });
   expect(log.lines.filter(({ fields }) => 'option' in fields)).toEqual([]);
 });
-
-test.each([
-  ['kv.join', { kv: { join: ['127.0.0.1:1'] } }],
-  ['kv.randomizeName', { kv: { randomizeName: false } }],
-  ['gossip.label', { label: 'shop', gossip: { label: 'blog' } }],
-])('joinCluster says that it ignores %s', async (option, options) => {
-  const log = recordingLogger();
-  await using _cluster = await joinCluster({ isolated: true, log, ...options });
-  expect(log.lines[0].message).toContain(`${option} is ignored`);
-});

@@ -4,7 +4,7 @@ import { fastifyRateLimitStore } from '../../src/adapters/fastify-rate-limit.ts'
 import { throttlerStorage } from '../../src/adapters/nestjs-throttler.ts';
 import { rateLimitStore } from '../../src/adapters/rate-limit.ts';
 import { rateLimiter } from '../../src/adapters/rate-limiter-flexible.ts';
-import { World, warningsOf } from '../support/world.ts';
+import { World } from '../support/world.ts';
 
 const SHORT = { timeoutMs: 200 };
 const KEYS = [...'abcdefghijkl'];
@@ -59,9 +59,8 @@ test('a write that has timed out has an unknown outcome, and is not repeated', a
   expect(await world.runtime.settle(map.get(key))).toBeUndefined();
 });
 
-test.each([-1, '200', Number.NaN])('the timeout %j is refused or reported', async (timeoutMs) => {
+test.each([-1, '200', Number.NaN])('the timeout %j is refused', async (timeoutMs) => {
   const [a] = await new World().start(['a']);
   await expect(a.cluster.shardedMap('keys').get('key', { timeoutMs })).rejects.toThrow('timeoutMs');
-  rateLimitStore(a.cluster, { timeoutMs });
-  expect(warningsOf(a).join()).toContain('timeoutMs');
+  expect(() => rateLimitStore(a.cluster, { timeoutMs })).toThrow('timeoutMs');
 });
