@@ -36,7 +36,7 @@ const cluster = await joinCluster({
   secret: CLUSTER_SECRET,
   ...(CLUSTER_PORT && { port: Number(CLUSTER_PORT) }),
 });
-const router = ownerRouter(cluster, { key: roomOf, closeMovedSockets: true });
+const router = ownerRouter(cluster, { key: roomOf });
 const homes = new Homes({
   cluster,
   router,

@@ -1,7 +1,8 @@
 import { joinCluster } from '@ml/cluster';
 import { Cron } from 'croner';
 
-const jobs = (await joinCluster({ join: 'dns+shop:7946' })).once();
+const secret = process.env.CLUSTER_SECRET;
+const jobs = (await joinCluster({ join: 'dns+shop:7946', secret })).once();
 const backUp = () => console.log('backup');
 
 new Cron('0 3 * * *', { catch: console.error }, async (self) => {

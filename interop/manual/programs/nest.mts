@@ -3,7 +3,8 @@ import { Module } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
 import { Cron, ScheduleModule } from '@nestjs/schedule';
 
-const jobs = (await joinCluster({ join: 'dns+shop:7946' })).once();
+const secret = process.env.CLUSTER_SECRET;
+const jobs = (await joinCluster({ join: 'dns+shop:7946', secret })).once();
 const backUp = () => console.log('backup');
 
 const thisMinute = () => new Date(Math.floor((Date.now() + 50) / 60_000) * 60_000);

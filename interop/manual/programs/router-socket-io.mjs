@@ -7,7 +7,7 @@ const { JOIN, PORT, CLUSTER_PORT } = process.env;
 const cluster = await joinCluster({ host: '127.0.0.1', port: Number(CLUSTER_PORT), join: JOIN });
 
 const roomOf = ({ url }) => new URLSearchParams(url.split('?')[1]).get('room');
-const router = ownerRouter(cluster, { key: roomOf, closeMovedSockets: true });
+const router = ownerRouter(cluster, { key: roomOf });
 
 const inner = createServer((_request, response) => response.writeHead(404).end()); // It never listens.
 const io = new Server(inner);

@@ -15,7 +15,7 @@ if (workers.isPrimary) {
 } else {
   const port = Number(process.env.CLUSTER_PORT);
   const cluster = await joinCluster({ host: '127.0.0.1', port, join: JOIN.split(',') });
-  const router = ownerRouter(cluster, { key: ({ url }) => url, closeMovedSockets: true });
+  const router = ownerRouter(cluster, { key: ({ url }) => url });
   const sockets = new WebSocketServer({ noServer: true });
   const onRequest = (request, response) =>
     router.middleware(request, response, () => response.end(cluster.self.id));

@@ -7,7 +7,7 @@ const { JOIN = 'dns+game:7946', PORT = '3000', CLUSTER_SECRET } = process.env;
 const cluster = await joinCluster({ label: 'game', join: JOIN, secret: CLUSTER_SECRET });
 
 const roomOf = (request: IncomingMessage) => /^\/rooms\/([\w-]+)/.exec(request.url ?? '')?.[1];
-const router = ownerRouter(cluster, { key: roomOf, closeMovedSockets: true });
+const router = ownerRouter(cluster, { key: roomOf });
 
 const server = createServer((request, response) =>
   router.middleware(request, response, (error) => {

@@ -11,9 +11,10 @@ import { redisLock } from './redis-lock.ts';
 import { JOBS, type RunLine, STORE_LEASE_MS } from './run-line.ts';
 
 const WORK_MS = 300;
+const secret = '8d1f5b7c20e94a63b7d05c1e9f3a6248';
 
 const [name = '', host = '', ...join] = process.argv.slice(2);
-const cluster = await joinCluster({ name, host, join, label: 'jobs' });
+const cluster = await joinCluster({ name, host, join, label: 'jobs', secret });
 console.log(JSON.stringify({ address: cluster.address }));
 
 async function work(job: string, due: Date, context?: JobContext): Promise<void> {

@@ -6,6 +6,15 @@ import type { Tally } from './tally.ts';
 const SETTLE_MS = 5000;
 /** The last runs of a phase need some time to end. */
 const FINISH_MS = 6000;
+/** Longer than a run's lease, and than a minority waits before it may found a quorum. */
+const REJECT_MS = 40_000;
+/** Resets the cluster's connections in both directions. The resets themselves pass. */
+const REJECT_RULES = `table inet faults { ${['input', 'output']
+  .map(
+    (hook) =>
+      `chain ${hook} { type filter hook ${hook} priority 0; tcp flags & rst == rst accept; tcp dport 7946 reject with tcp reset; tcp sport 7946 reject with tcp reset; };`,
+  )
+  .join(' ')} }`;
 
 export interface Phase extends Tally {
   readonly name: string;
@@ -56,6 +65,15 @@ export async function runPhases(options: {
       await net.partition([victim.site.address]);
       await sleep(faultMs);
       await net.heal();
+    });
+  });
+  await phase(`rejected by a firewall for ${REJECT_MS / 1000} s`, async () => {
+    const victim = fleet.busiest();
+    const { namespace } = victim.site;
+    await fleet.disturb(victim, async () => {
+      await namespace.exec('nft', REJECT_RULES);
+      await sleep(REJECT_MS);
+      await namespace.exec('nft', 'flush ruleset');
     });
   });
   await sleep(FINISH_MS);

@@ -1,13 +1,11 @@
 import { expect, test } from 'vitest';
 import { type Process, World } from './support/world.ts';
 
-const EXCLUDED = { type: 'dropped', count: 0, excluded: true };
-
 /** The events of a process that say it was excluded, from now on. */
 function exclusionsOf({ cluster }: Process): unknown[] {
   const seen: unknown[] = [];
   void (async () => {
-    for await (const event of cluster.events()) if ('excluded' in event) seen.push(event);
+    for await (const event of cluster.events()) if (event.type === 'excluded') seen.push(event);
   })();
   return seen;
 }
@@ -36,7 +34,7 @@ test.each([
     expect(others[0].cluster.owner(key).id).not.toBe(sleeper.cluster.self.id);
     expect(await world.runtime.settle(sleeper.cluster.ask(key, 'hasLearned', 0))).toBe(true);
     await world.runtime.runFor(20_000);
-    expect(seen).toContainEqual(EXCLUDED);
+    expect(seen).toContainEqual({ type: 'excluded', member: sleeper.cluster.self });
     expect(seenByOthers.flat()).toEqual([]);
   },
 );

@@ -12,7 +12,7 @@ function differences(...argv: readonly string[]): object {
 
 test('strict compatibility switches back what differs from the reference by default', () => {
   expect(differences()).toEqual({
-    rejoinMissingIntervalMs: 60_000,
+    rejoinMissingIntervalMs: 10_000,
     keepLastGoodMs: 600_000,
     dropBadDigest: true,
   });

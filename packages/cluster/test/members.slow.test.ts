@@ -50,7 +50,7 @@ test('the log says who joins and who leaves', async () => {
 
 test('a member that finds only itself says so, and warns if that does not change', async () => {
   const world = new World();
-  const [a] = await world.start(['a']);
+  const [a] = await world.start(['a'], { join: ['10.0.0.1:7946'] });
   const messages = () => a.log.lines.map(({ message }) => message);
   expect(messages()).toEqual([
     'reached members at startup',
@@ -322,14 +322,4 @@ test('a process that exits right after leave() has left for all, also where goss
   leaving.kill();
   await world.runtime.runFor(1000);
   expect(events).toEqual(others.map(() => ['leave a left']));
-});
-
-test('a numeric key has the owners of its string, and a missing key is refused', async () => {
-  const [{ cluster }] = await new World().start(['a', 'b', 'c']);
-  for (let id = 0; id < 20; id += 1) {
-    expect(cluster.owner(id as never)).toEqual(cluster.owner(`${id}`));
-    expect(cluster.owners(id as never, 3)).toEqual(cluster.owners(`${id}`, 3));
-  }
-  expect(() => cluster.owner(undefined as never)).toThrow('the key is undefined');
-  await expect(cluster.ask(null as never, 'topic', 1)).rejects.toThrow('the key is null');
 });

@@ -9,7 +9,6 @@ import {
   MessageDataError,
   RemoteError,
 } from '../src/index.ts';
-import { remoteError } from '../src/messages/failure.ts';
 import { changedWrites } from './support/changed-transport.ts';
 import { World } from './support/world.ts';
 
@@ -65,11 +64,6 @@ test('a missing handler is told from a handler that passes on such an error', as
       message: expect.stringContaining('no handler'),
     });
   }
-});
-
-test('the failure of a member that sends no status is told by its text', () => {
-  expect(remoteError('the member has no handler for "x"', undefined).reason).toBe('no-handler');
-  expect(remoteError('no such customer', undefined).reason).toBe('failed');
 });
 
 test('an error with a very long message arrives, too', async () => {

@@ -210,7 +210,7 @@ test('a full store logs and counts the live counters that it evicts, and frees e
   expect(log.lines.filter(({ message }) => message.includes('raise maxBytes'))).toHaveLength(1);
   await world.runtime.runFor(61_000);
   expect(metrics.value('ml_cluster_store_entries', labels)).toBe(0);
-  expect(() => rateLimitStore(cluster, { name: 'login', maxBytes: 0 })).toThrow('maxBytes must be');
+  expect(() => rateLimitStore(cluster, { name: 'login', maxBytes: 0 })).toThrow('maxBytes is 0');
 });
 
 test('a process that has its store before it joins waits for its counters, also on a slow link', async () => {

@@ -87,7 +87,8 @@ function answers(world: World, router) {
   const answer = (url: string) =>
     new Promise((resolve) => {
       const response = { writeHead: (status) => ({ end: () => resolve(status) }) };
-      router.middleware({ url, headers: {} }, response, () => resolve('here'));
+      const request = { url, headers: {}, headersDistinct: {}, rawHeaders: [], socket: {} };
+      router.middleware(request, response, () => resolve('here'));
     });
   return world.runtime.settle(Promise.all(KEYS.map(answer)));
 }

@@ -110,7 +110,7 @@ test.each([{ isDown: true }, { hosts: [] }])(
   },
 );
 
-test.each([12, 50, 90, 600])(
+test.each([12, 40, 90, 600])(
   'a newcomer whose DNS fails for %i s answers nothing from its own emptiness',
   async (seconds) => {
     const world = new World(seconds, { latencyMs: [1, 40] });

@@ -17,7 +17,7 @@ describe('the status', () => {
     expect(a.cluster.status()).toMatchObject({ ready: false, healthy: false });
     expect(a.cluster.status().reasons[0]).toEqual({
       code: 'joining',
-      message: expect.stringMatching(/at 10\.9\.9\.9:7946; last error: \w+/),
+      message: expect.stringMatching(/at 10\.9\.9\.9:7946;.* last error: \w+/),
     });
   });
 

@@ -12,7 +12,7 @@ export interface ClusterMember {
   readonly state: 'alive' | 'suspect';
 }
 
-/** A membership change, or a loss of messages or of this member's keys. */
+/** A membership change, or a loss of messages. */
 export type ClusterEvent =
   | { readonly type: 'join'; readonly member: ClusterMember }
   /**
@@ -33,18 +33,20 @@ export type ClusterEvent =
   /** It has other `meta`. */
   | { readonly type: 'update'; readonly member: ClusterMember }
   /**
+   * Other members have gone on without this one, as after a hang, and had its keys meanwhile. Discard what this process holds in
+   * memory for them. `member` is this member. One absence can be reported several times.
+   */
+  | { readonly type: 'excluded'; readonly member: ClusterMember }
+  /**
    * Something was lost, so resynchronise what depends on it.
    *
    * - With `from`: at least `count` messages of that member did not arrive; 0 if the number is unknown. Without `topic`,
    *   they can be of any topic.
-   * - With `excluded`: other members have gone on without this one, as after a hang, and had its keys meanwhile. Discard what
-   *   this process holds in memory for them. One absence can be reported several times. `count` is 0.
-   * - With neither: the reader was too slow and missed `count` events, which can include such reports.
+   * - Without `from`: the reader was too slow and missed `count` events, which can include such reports.
    */
   | {
       readonly type: 'dropped';
       readonly count: number;
       readonly from?: ClusterMember;
       readonly topic?: string;
-      readonly excluded?: true;
     };

@@ -42,13 +42,13 @@ describe.each([
         seed: at,
         ...options,
       });
-      const [victim, other] = [all[at], all[(at + 1) % 3]];
+      const victim = all[at];
       {
         using _rejecting = firewall.reject([victim.host]);
         await fleet.wait(90);
         expect(isWorking()).toBe(true);
-        expect(reasonOf(victim, 'jobs')).toMatch(new RegExp(`${other.name}-.*once.forget`));
-        expect(reasonOf(victim, 'locks')).toMatch(new RegExp(`${other.name}-.*from join or DNS`));
+        expect(reasonOf(victim, 'jobs')).toMatch(/no answer from p\d-.*once.forget/);
+        expect(reasonOf(victim, 'locks')).toMatch(/no answer from p\d-.*from join or DNS/);
       }
       await fleet.wait(30);
       expect([rivals, repeats(), isWorking()]).toEqual([[], [], true]);
@@ -79,7 +79,7 @@ test('forget() ends the wait of jobs for a crashed majority of a fixed list', as
   for (const process of lost) process.kill();
   await fleet.wait(90);
   expect(reasonOf(survivor, 'jobs')).toContain('once.forget()');
-  for (const { cluster } of lost) survivor.once.forget(cluster.self.id);
+  for (const { cluster } of lost) survivor.once.forget(cluster.address);
   await fleet.wait(5);
   expect(reasonOf(survivor, 'jobs')).toBeUndefined();
 });

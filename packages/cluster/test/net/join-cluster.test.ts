@@ -46,7 +46,9 @@ test('a mistake in the options is named, with the option that was meant', async 
   await expect(join({ port: '7946' })).rejects.toThrow('port is the string 7946; use a number');
   await expect(join({ log: true })).rejects.toThrow('use console');
   await expect(join({ ...local, log: { log() {} } })).rejects.toThrow('use console');
-  await expect(join({ tls: true })).rejects.toThrow('tls needs certPath, keyPath and caPath');
+  await expect(join({ tls: true })).rejects.toThrow(
+    'use an object with certPath, keyPath and caPath',
+  );
   const tls = { certPath: 'none.pem', keyPath: 'none.pem', caPath: 'none.pem' };
   await expect(join({ ...local, tls })).rejects.toThrow('cannot read none.pem (tls.caPath)');
   await expect(join({ ...local, meta: { long: 'x'.repeat(600) } })).rejects.toThrow('at most 512');

@@ -104,8 +104,9 @@ describe('the keys survive a deploy', () => {
 
 test('the last replica says how many keys it takes along', async () => {
   const { fleet, old } = await filled(1);
+  const before = old[0].log.lines.length;
   await fleet.stop(old);
-  expect(old[0].log.lines.filter(({ level }) => level === 'warn')).toMatchObject([
+  expect(old[0].log.lines.slice(before).filter(({ level }) => level === 'warn')).toMatchObject([
     { fields: { stores: ['sharded/keys'], keys: [60] } },
   ]);
 });
