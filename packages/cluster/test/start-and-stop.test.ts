@@ -199,6 +199,16 @@ test('a member whose advertised address nobody reaches is not ready', async () =
   await world.runtime.settle(cluster.ready());
 });
 
+test('a member that is ready alone stays ready while its first peer joins', async () => {
+  const world = new World(1, { latencyMs: 50 });
+  const [{ cluster }] = await world.start(['a']);
+  const seen = new Set<boolean>();
+  using _probe = world.runtime.timers.every(10, () => void seen.add(cluster.status().ready));
+  await world.start(['b']);
+  await world.runtime.runFor(10_000);
+  expect([...seen]).toEqual([true]);
+});
+
 test('the last member waits for a replacement that DNS lists', async () => {
   const world = new World();
   const { runtime } = world;
