@@ -100,7 +100,7 @@ test('a firewall that rejects does not make a live member count as ended', async
   await world.runtime.runFor(10_000);
   rule[Symbol.dispose]();
   await world.runtime.runFor(10_000);
-  expect(events).toEqual(['leave b dead refused', 'join b', 'dropped']);
+  expect(events).toEqual(['leave b dead refused', 'excluded a', 'join b', 'dropped']);
 });
 
 test('a process that is started again at once replaces the old one at the same address', async () => {
