@@ -215,3 +215,11 @@ test("a metric's label that clashes with a constant one gets the prefix exported
     expect(text).toContain(`${name}{member="a",name="shop",exported_member="b"} 1`);
   expect(text).toContain('n{member="a",name="shop",exported_name="ring"} 1');
 });
+
+test('a metric that would spoil the scrape is refused', async () => {
+  const registry = new Registry();
+  const metrics = promRegisterer(registry);
+  expect(() => metrics.counter({ name: 'sent_total' })).toThrow('needs a help text');
+  expect(() => metrics.histogram({ name: 'h', help: 'H.', labels: ['le'] })).toThrow('"le"');
+  expect(await linesOf(registry)).toEqual([]);
+});
