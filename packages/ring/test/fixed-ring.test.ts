@@ -56,3 +56,7 @@ test('mistakes are named', () => {
   const { get } = ringOf(ids);
   expect(() => Reflect.apply(get, ringOf(ids), ['text', Write])).toThrow('give hashKey("text")');
 });
+
+test('a number of tokens that would exhaust the heap is refused', () => {
+  expect(() => ringOf(['a'], { numTokens: 1e9 })).toThrow('use an integer from 1 to 1000000');
+});
