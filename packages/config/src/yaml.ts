@@ -45,13 +45,14 @@ const IPV6 = /^(?:[\da-f]{0,4}:){2,8}[\da-f.]*$/i;
  */
 export function readYaml(leaves: readonly Leaf[], text: string): YamlSettings {
   const lines = new LineCounter();
-  const document = parseDocument(quoteAddresses(text), {
+  const quoted = quoteAddresses(text);
+  const document = parseDocument(quoted, {
     lineCounter: lines,
     prettyErrors: false,
     uniqueKeys: false,
   });
   const reader = new Reader(document, lines, leaves);
-  const errors = syntaxFaults(document);
+  const errors = syntaxFaults(document, quoted);
   if (errors.length > 0) {
     for (const { offset, message } of errors) reader.report(offset, message);
   } else if (document.contents !== null) {

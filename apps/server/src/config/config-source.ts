@@ -1,6 +1,7 @@
 import { closeSync, openSync, readSync } from 'node:fs';
 import { decodeFile } from '@ml/config';
-import { errorCode, MlError } from '@ml/runtime';
+import { MlError } from '@ml/runtime';
+import { readFault } from '@ml/runtime/internal';
 import { redacted, splitCredentials } from '../contract/credentials.ts';
 import { errorText } from '../contract/error-text.ts';
 import { printable } from '../contract/printable.ts';
@@ -128,7 +129,7 @@ function bearerOf(path: string): string {
     token = withoutComments(decodeFile(readLimited(path)));
   } catch (error) {
     throw new RangeError(
-      `cannot read the file of -product.bearer-token-file (${errorCode(error) ?? 'not text'}); give the path of a file that holds the token`,
+      `cannot read the file of -product.bearer-token-file (${readFault(error)}); give the path of a file that holds the token`,
     );
   }
   if (HEADER_VALUE.test(token)) return `Bearer ${token}`;

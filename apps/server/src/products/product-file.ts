@@ -59,7 +59,7 @@ export function parseYaml(given: string, where = ''): unknown {
       message: `${where}line ${line}, column ${col}: ${message}${hint}`,
     } as const;
   };
-  const errors = syntaxFaults(document).map(placed);
+  const errors = syntaxFaults(document, text).map(placed);
   if (errors.length > 0) throw new ConfigError(errors);
   try {
     return treeOf(document);

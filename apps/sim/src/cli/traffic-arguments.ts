@@ -1,7 +1,7 @@
 import { readFileSync, statSync } from 'node:fs';
-import { decodeFile } from '@ml/config';
+import { decodeFile, syntaxFaults } from '@ml/config';
 import { errorMessage, MlError } from '@ml/runtime';
-import { parse } from 'yaml';
+import { LineCounter, parseDocument } from 'yaml';
 import { SimUsageError } from '../errors.ts';
 import { LIMITS } from '../scenario/limits.ts';
 import { given } from '../scenario/program/steps.ts';
@@ -55,7 +55,18 @@ function readRequests(file: string): readonly (string | TrafficRequest)[] {
   let where = `--requests: ${file}`;
   try {
     if (statSync(file).size > LIMITS.fileBytes) throw new SimUsageError('the limit is 1 MB');
-    const list: unknown = parse(decodeFile(readFileSync(file)), { merge: true });
+    const text = decodeFile(readFileSync(file));
+    const lineCounter = new LineCounter();
+    const document = parseDocument(text, {
+      merge: true,
+      uniqueKeys: false,
+      prettyErrors: false,
+      lineCounter,
+    });
+    const [fault] = syntaxFaults(document, text);
+    if (fault)
+      throw new SimUsageError(`line ${lineCounter.linePos(fault.offset).line}: ${fault.message}`);
+    const list: unknown = document.toJS();
     if (!Array.isArray(list) || list.length === 0) {
       throw new SimUsageError('write a list, with a line such as "- GET /orders" for each request');
     }

@@ -87,7 +87,7 @@ function manifestsIn(text: string): readonly Manifest[] {
   const lineAt = (offset = 0): number => lineCounter.linePos(offset).line;
   const options = { lineCounter, uniqueKeys: false, merge: true, prettyErrors: false } as const;
   return parseAllDocuments(text, { ...options, logLevel: 'error' }).flatMap((document) => {
-    const [fault] = syntaxFaults(document);
+    const [fault] = syntaxFaults(document, text);
     if (fault !== undefined)
       throw new SimUsageError(`line ${lineAt(fault.offset)}: ${fault.message}`);
     let content: unknown;
