@@ -16,7 +16,7 @@ export const WORLDS = {
     network: { mode: 'datagram' },
     config: {
       health_check: { url: 'http://app/up' },
-      ring: { ...RING, tokens_file_path: '/tokens' },
+      ring: { ...RING, lifecycler: 'classic', tokens_file_path: '/tokens' },
     },
   },
   product: {

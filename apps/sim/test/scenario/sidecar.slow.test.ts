@@ -73,7 +73,7 @@ test.each([
   'a stored scenario with the ring settings %s opens, and is told what to write',
   (ring, expected) => {
     const yaml = `{ description: x, nodes: 3, duration: 1m, assert: [deaths == 0], config: { ring: { ${ring} } } }`;
-    const { scenario, warnings } = inspectScenario('s', yaml);
+    const { scenario, warnings } = inspectScenario('s', yaml, {});
     expect(scenario.config.ring).toMatchObject(expected);
     expect(warnings).toEqual([expect.stringContaining('"lifecycler: classic"')]);
   },
