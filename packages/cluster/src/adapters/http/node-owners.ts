@@ -15,13 +15,14 @@ export interface KeyOwner {
 export class KeyOwners {
   readonly #cluster: Cluster;
   readonly #portOf: PortOf;
-  /** The last round of {@link note} in which each member had a port. */
-  readonly #servedIn = new Map<string, number>();
-  #round = 0;
+  /** The place of each member in the order of withdrawals. Infinity while it has a port. */
+  readonly #withdrawals = new Map<string, number>();
+  #count = 0;
 
   constructor(cluster: Cluster, portOf: PortOf) {
     this.#cluster = cluster;
     this.#portOf = portOf;
+    for (const member of cluster.members) this.note(member);
   }
 
   of(key: string): KeyOwner {
@@ -32,24 +33,24 @@ export class KeyOwners {
       if (port !== undefined) return { member, port };
     }
     // `owners()` leaves out a member that has begun to leave.
-    const candidates = [...owners, ...members.filter(({ id }) => this.#servedIn.has(id))];
-    const roundOf = ({ id }: ClusterMember): number => this.#servedIn.get(id) ?? 0;
-    const [member = self] = candidates.sort((one, other) => roundOf(other) - roundOf(one));
+    const candidates = [...owners, ...members.filter(({ id }) => this.#withdrawals.has(id))];
+    const placeOf = ({ id }: ClusterMember): number => this.#withdrawals.get(id) ?? 0;
+    const [member = self] = candidates.sort((one, other) => placeOf(other) - placeOf(one) || 0);
     return { member, port: undefined };
   }
 
-  /** Notes who has a port. Call it after each change of a member. */
-  note(): void {
-    const { members } = this.#cluster;
-    const ids = new Set(members.map(({ id }) => id));
-    this.#round += 1;
-    for (const id of this.#servedIn.keys()) if (!ids.has(id)) this.#servedIn.delete(id);
-    for (const member of members) {
-      try {
-        if (this.#portOf(member) !== undefined) this.#servedIn.set(member.id, this.#round);
-      } catch (_thrownAgainForEachRequest) {
-        // Nobody could catch it here.
-      }
+  /** Call it when a member has joined or changed. */
+  note(member: ClusterMember): void {
+    try {
+      if (this.#portOf(member) !== undefined) this.#withdrawals.set(member.id, Infinity);
+      else if (this.#withdrawals.get(member.id) === Infinity)
+        this.#withdrawals.set(member.id, ++this.#count);
+    } catch (_thrownAgainForEachRequest) {
+      // Nobody could catch it here.
     }
+  }
+
+  forget(id: string): void {
+    this.#withdrawals.delete(id);
   }
 }
