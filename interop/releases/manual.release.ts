@@ -18,7 +18,15 @@ import { linkDependencies } from './upgraded-project.ts';
 const SERVICE_MS = 20_000;
 
 /** The programs that need a listed step: the error that they get, and the edit. */
-const BREAKS: Record<string, { error: string; edit: [from: string, to: string] }> = {};
+const BREAKS: Record<string, { error: string; edit: [from: string, to: string] }> = {
+  'packages/ring/README.md:205': afterStep('Quorum reads', {
+    error: 'set config.unregisterOnShutdown to false',
+    edit: ['zoneAwarenessEnabled: true', 'zoneAwarenessEnabled: true, unregisterOnShutdown: false'],
+  }),
+};
+
+/** Imports a package from npm that no workspace has. `release:try` installs that, and runs today's copy. */
+const NEEDS_NPM = 'docs/guides/assemble.md:182';
 
 const release = await builtRelease(PREVIOUS_RELEASE);
 const project = mkdtempSync(join(tmpdir(), 'manual-'));
@@ -62,15 +70,23 @@ test('the manual has programs, and each listed break is one of them', () => {
   expect(programs.map(({ name }) => name)).toEqual(expect.arrayContaining(Object.keys(BREAKS)));
 });
 
-test.concurrent.for(programs)('$name runs', async ({ name, code }, { expect }) => {
-  const { error, edit } = BREAKS[name] ?? {};
-  if (error !== undefined)
-    expect(await run(name, code)).toEqual({ status: 1, output: expect.stringContaining(error) });
-  const { status, output } = await run(name, edit ? code.replaceAll(...edit) : code);
-  expect(status, output).toBe(0);
+test("the program that needs npm is unchanged in today's manual", () => {
+  const today = readFileSync(join(REPOSITORY_DIR, NEEDS_NPM.replace(/:.*/, '')), 'utf8');
+  expect(today).toContain(programs.find(({ name }) => name === NEEDS_NPM).code);
 });
 
-test.for(['every.mjs', 'node-cron.mjs', 'nest.mts', 'service.mjs', 'router.mts', 'socket-io.mjs'])(
+test.concurrent.for(programs.filter(({ name }) => name !== NEEDS_NPM))(
+  '$name runs',
+  async ({ name, code }, { expect }) => {
+    const { error, edit } = BREAKS[name] ?? {};
+    if (error !== undefined)
+      expect(await run(name, code)).toEqual({ status: 1, output: expect.stringContaining(error) });
+    const { status, output } = await run(name, edit ? code.replaceAll(...edit) : code);
+    expect(status, output).toBe(0);
+  },
+);
+
+test.for(['every.mjs', 'node-cron.mjs', 'service.mjs', 'router.mts', 'socket-io.mjs'])(
   'the service %s, of which the guides show excerpts, goes through a deploy',
   async (name) => {
     const env = { CLUSTER_SECRET: '6f1d0c7be2a94c58'.repeat(4), SESSION_SECRET: 'cookies' };
@@ -80,3 +96,8 @@ test.for(['every.mjs', 'node-cron.mjs', 'nest.mts', 'service.mjs', 'router.mts',
     expect(sim.record().lives.filter(({ end = '' }) => /uncaught|exit 1$/.test(end))).toEqual([]);
   },
 );
+
+test('a service without a secret is told what to write', async () => {
+  const code = afterStep('Open members', 'OpenMemberError');
+  await expect(simulate({ program: join(project, 'nest.mts') })).rejects.toThrow(code);
+});
