@@ -1,10 +1,9 @@
 import { errorMessage } from './errors.ts';
+import { printable } from './printing.ts';
 
 /** The consoles of Node, Bun and Deno print an object as this method of it says. */
 const INSPECT = Symbol.for('nodejs.util.inspect.custom');
-const BARE_VALUE = /^[\w.:/@+[\]-]+$/;
-/** What JSON leaves unescaped, although terminals or log readers act on it. */
-const CONTROLS = /[\u007f-\u009f\u2028\u2029]/g;
+const NEEDS_QUOTES = /^$|[\s="\\]/;
 
 /**
  * Makes `console` print the fields as `key=value` pairs on one line, where it would take a line for each. They stay an
@@ -14,15 +13,16 @@ export function onOneLine(fields: object): object {
   return Object.defineProperty(fields, INSPECT, { value: () => logfmt(fields) });
 }
 
-/** The fields as `key=value` pairs. */
-export function logfmt(fields: object): string {
+/** The fields as `key=value` pairs, as in Go kit. S-6 */
+export function logfmt(fields: object, textOf: (value: unknown) => string = fieldText): string {
   return Object.entries(fields)
     .filter(([, value]) => value !== undefined)
-    .map(([key, value]) => `${key}=${quoted(textOf(value))}`)
+    .map(([key, value]) => `${key.replace(/[\s="]/g, '_')}=${quoted(textOf(value))}`)
     .join(' ');
 }
 
-function textOf(value: unknown): string {
+/** The value of a field, before it is quoted. */
+export function fieldText(value: unknown): string {
   if (value instanceof Error) return traceOf(value);
   if (typeof value !== 'object') return String(value);
   try {
@@ -45,9 +45,6 @@ export function traceOf(error: unknown, seen: Set<unknown> = new Set()): string 
 }
 
 function quoted(text: string): string {
-  if (BARE_VALUE.test(text)) return text;
-  return JSON.stringify(text).replace(
-    CONTROLS,
-    (control) => `\\u${control.charCodeAt(0).toString(16).padStart(4, '0')}`,
-  );
+  const isBare = !NEEDS_QUOTES.test(text) && printable(text) === text;
+  return isBare ? text : printable(JSON.stringify(text));
 }

@@ -1,10 +1,9 @@
 import { closeSync, openSync, readSync } from 'node:fs';
 import { decodeFile } from '@ml/config';
 import { MlError } from '@ml/runtime';
-import { readFault } from '@ml/runtime/internal';
+import { printable, readFault } from '@ml/runtime/internal';
 import { redacted, splitCredentials } from '../contract/credentials.ts';
 import { errorText } from '../contract/error-text.ts';
-import { printable } from '../contract/printable.ts';
 import { PRODUCTS } from '../products/product.ts';
 import { productIn, unwrap } from '../products/product-file.ts';
 import { fetchWithin } from './node-fetch.ts';

@@ -1,4 +1,4 @@
-import { printable } from '../contract/printable.ts';
+import { printable } from '@ml/runtime/internal';
 import type { Problem } from './problems.ts';
 
 /** What was found out about one thing. */

@@ -1,5 +1,5 @@
+import { printable } from '@ml/runtime/internal';
 import { formatAddress } from '@ml/transport';
-import { printable } from '../contract/printable.ts';
 import type { HttpEndpoint } from '../products/product.ts';
 
 /** How often each pod is asked. */

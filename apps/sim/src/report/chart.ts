@@ -1,5 +1,5 @@
+import { escapeHtml } from '@ml/runtime/internal';
 import { scaleLinear, scaleLog } from 'd3-scale';
-import { escapeHtml } from './escape.ts';
 import * as svg from './svg.ts';
 
 /** A line of a {@link ladderSvg}, with a value for each step. */

@@ -1,5 +1,5 @@
+import { escapeHtml } from '@ml/runtime/internal';
 import { counted, durationText } from '../format.ts';
-import { escapeHtml } from './escape.ts';
 import type { Lane, Report, ReportCheck, ReportLine, Timeline } from './model.ts';
 import { pageScripts } from './node-assets.ts';
 import { pageHtml, tableHtml } from './page.ts';

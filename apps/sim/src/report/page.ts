@@ -1,4 +1,4 @@
-import { escapeHtml } from './escape.ts';
+import { escapeHtml } from '@ml/runtime/internal';
 import type { Table } from './model.ts';
 import { pageStyle } from './node-assets.ts';
 

@@ -1,6 +1,6 @@
 import { checkOptions } from '@ml/runtime';
+import { escapeHtml } from '@ml/runtime/internal';
 import { scaleLinear } from 'd3-scale';
-import { escapeHtml } from './escape.ts';
 import * as svg from './svg.ts';
 
 /** A line of a plot. */

@@ -1,6 +1,6 @@
+import { escapeHtml } from '@ml/runtime/internal';
 import type { ScaleLinear } from 'd3-scale';
 import { curveLinear, curveStepAfter, line } from 'd3-shape';
-import { escapeHtml } from './escape.ts';
 
 export const WIDTH = 760;
 export const HEIGHT = 220;

@@ -20,8 +20,8 @@ test('a plot as a file has all its texts, escaped', () => {
   const svg = plotSvg(PLOT);
   expect(svg).toMatch(/^<svg xmlns="http:\/\/www\.w3\.org\/2000\/svg" [\s\S]*<\/svg>\n$/);
   for (const text of [
-    'a &lt; b</text>',
-    'one &amp; two</text>',
+    'a &#60; b</text>',
+    'one &#38; two</text>',
     'seconds</text>',
     'share</text>',
   ]) {

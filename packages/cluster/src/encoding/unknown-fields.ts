@@ -1,3 +1,5 @@
+import { isEqual } from './equal.ts';
+
 /** How far an array element is looked for from its place. Without a limit, a write would take quadratic time. */
 const MAX_SHIFT = 16;
 
@@ -83,20 +85,12 @@ function storedElement(stored: unknown, element: unknown, at: number): unknown {
     : stored[at];
 }
 
-function isEqual(a: unknown, b: unknown): boolean {
-  return isSubset(a, b) && isSubset(b, a);
-}
-
 /** Whether `whole` is `part`, apart from further fields at any depth. */
 function isSubset(part: unknown, whole: unknown): boolean {
-  if (Object.is(part, whole)) return true;
-  if (part instanceof Date && whole instanceof Date) return part.getTime() === whole.getTime();
-  if (part instanceof Uint8Array && whole instanceof Uint8Array)
-    return part.length === whole.length && part.every((byte, at) => byte === whole[at]);
   const areAlike = Array.isArray(part) ? Array.isArray(whole) : isPlain(part) && isPlain(whole);
-  return (
-    areAlike &&
-    Object.entries(Object(part)).every(([name, field]) => isSubset(field, Object(whole)[name]))
+  if (!areAlike) return isEqual(part, whole);
+  return Object.entries(Object(part)).every(([name, field]) =>
+    isSubset(field, Object(whole)[name]),
   );
 }
 

@@ -1,5 +1,6 @@
-import { open, readFile, rename, rm } from 'node:fs/promises';
+import { type FileHandle, readFile, rm } from 'node:fs/promises';
 import { errorCode, errorMessage } from '@ml/runtime';
+import { replaceFile } from '@ml/runtime/internal/node';
 import { TokensStoreError } from './errors.ts';
 import { formatTokens, parseTokens, type TokensStore } from './tokens-store.ts';
 
@@ -31,16 +32,13 @@ export function tokensFile(path: string): TokensStore {
       }
     },
     store: async (tokens) => {
-      const temporary = `${path}.tmp`;
+      const write = async (file: FileHandle): Promise<void> => {
+        // Tokens are no secret, and a product that runs as another user may share the file.
+        await file.chmod(0o644).catch((_noModes: unknown) => {});
+        await file.writeFile(formatTokens(tokens));
+      };
       try {
-        const file = await open(temporary, 'w', 0o644);
-        try {
-          await file.writeFile(formatTokens(tokens));
-          await file.sync();
-        } finally {
-          await file.close();
-        }
-        await rename(temporary, path);
+        await replaceFile(path, { temporary: `${path}.tmp`, write });
       } catch (error) {
         throw failure('write', error);
       }

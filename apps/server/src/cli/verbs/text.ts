@@ -1,20 +1,8 @@
-import { printable } from '../../contract/printable.ts';
+import { printable, tableLines } from '@ml/runtime/internal';
 
 /** Lines with columns. The first row is the header. */
-export function table(given: readonly (readonly string[])[]): string {
-  const rows = given.map((row) => row.map(printable));
-  const widths = (rows[0] ?? []).map((_, column) =>
-    Math.max(...rows.map((row) => row[column]?.length ?? 0)),
-  );
-  return rows
-    .map((row) =>
-      row
-        .map((cell, column) => cell.padEnd(widths[column] ?? 0))
-        .join('  ')
-        .trimEnd(),
-    )
-    .map((line) => `${line}\n`)
-    .join('');
+export function table(rows: readonly (readonly string[])[]): string {
+  return lines(tableLines(rows));
 }
 
 /** What `--json` prints. */

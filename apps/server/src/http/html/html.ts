@@ -1,3 +1,5 @@
+import { escapeHtml } from '@ml/runtime/internal';
+
 /** Text that is HTML. Only {@link html} and {@link raw} make it. */
 export class Html {
   readonly text: string;
@@ -22,11 +24,6 @@ export function html(strings: TemplateStringsArray, ...values: readonly HtmlValu
 /** Takes a string for HTML. Only for constants of this program, never for text from users or other members. */
 export function raw(text: string): Html {
   return new Html(text);
-}
-
-/** Replaces `&`, `<`, `>` and both quotes by entities. */
-function escapeHtml(text: string): string {
-  return text.replace(/[&<>"']/g, (character) => `&#${character.charCodeAt(0)};`);
 }
 
 function render(value: HtmlValue): string {

@@ -1,4 +1,4 @@
-import { isRecord } from '@ml/runtime';
+import { isEqual } from '../../encoding/equal.ts';
 import { textBytes } from '../../encoding/msgpack/writer.ts';
 import { decodeValue, encodeValue } from '../../encoding/payload.ts';
 
@@ -41,22 +41,4 @@ export function isSameValue(one: Value | undefined, other: Value | undefined): b
     return false;
   // Bytes can hold a string or a number too, which `toJSON` has made.
   return isEqual(fromStored(one), fromStored(other));
-}
-
-function isEqual(one: unknown, other: unknown): boolean {
-  if (one === other || Object.is(one, other)) return true;
-  if (one instanceof Date || other instanceof Date)
-    return one instanceof Date && other instanceof Date && Object.is(+one, +other);
-  if (one instanceof Uint8Array || other instanceof Uint8Array) {
-    if (!(one instanceof Uint8Array && other instanceof Uint8Array)) return false;
-    return one.length === other.length && one.every((byte, at) => byte === other[at]);
-  }
-  if (Array.isArray(one) && Array.isArray(other))
-    return one.length === other.length && one.every((item, at) => isEqual(item, other[at]));
-  if (!isRecord(one) || !isRecord(other)) return false;
-  const names = Object.keys(one);
-  return (
-    names.length === Object.keys(other).length &&
-    names.every((name) => Object.hasOwn(other, name) && isEqual(one[name], other[name]))
-  );
 }

@@ -1,0 +1,44 @@
+import { type FileHandle, open, rename, rm } from 'node:fs/promises';
+import { dirname } from 'node:path';
+
+/** How {@link replaceFile} makes the new file. */
+export interface Replacement {
+  /** Where it is written first: in the folder of the target. */
+  readonly temporary: string;
+  readonly write: (file: FileHandle) => Promise<void>;
+  /** Runs when the new file is complete. If it throws, the old one stays. */
+  readonly beforeRename?: () => Promise<void>;
+}
+
+/** Writes a temporary file, syncs it and renames it, so that a crash leaves the old content or the new. */
+export async function replaceFile(
+  target: string,
+  { temporary, write, beforeRename }: Replacement,
+): Promise<void> {
+  try {
+    await rm(temporary, { force: true });
+    await synced(temporary, 'wx', write);
+    await beforeRename?.();
+    await rename(temporary, target);
+  } catch (error) {
+    await rm(temporary, { force: true });
+    throw error;
+  }
+  // Makes the rename durable. Windows cannot sync a folder.
+  if (process.platform !== 'win32') await synced(dirname(target), 'r');
+}
+
+/** Opens a file or a folder, changes it and syncs it. Only its owner can read a file that this creates. */
+export async function synced(
+  path: string,
+  flags: string | number,
+  change?: (file: FileHandle) => Promise<void>,
+): Promise<void> {
+  const file = await open(path, flags, 0o600);
+  try {
+    await change?.(file);
+    await file.sync();
+  } finally {
+    await file.close();
+  }
+}

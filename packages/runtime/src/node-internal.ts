@@ -1,0 +1,3 @@
+/** As `/internal`, for the parts that need Node. */
+
+export { replaceFile, synced } from './node-files.ts';
