@@ -128,6 +128,17 @@ test.each([
       for (const job of [() => 1, second]) await jobs.run('backup', due, job);
     },
   ],
+  [
+    'another job of that name',
+    'backup',
+    'report',
+    async (cluster, task) => {
+      const jobs = cluster.once({ voters: 1 });
+      const due = new Date(cluster.kv.runtime.clock.unixMs());
+      await jobs.run('backup', due, () => {});
+      await jobs.shouldRun(`${task}:${due.toISOString()}`, 30_000);
+    },
+  ],
 ])('"%s" is thrown for %o, and not for %o', async (text, wrong, right, program) => {
   await expect(run(program, wrong)).rejects.toThrow(text);
   expect((await run(program, right)).warnings).toEqual([]);

@@ -9,7 +9,7 @@ export interface Ticket {
   readonly name: string;
   readonly member: string;
   readonly id: number;
-  /** The same in all tickets of a member, unless the leader was of release 0.2.0 or earlier. */
+  /** Normally the same in all tickets of a member. Those in the state of a long-running group can differ. */
   leaseMs: number;
 }
 
