@@ -45,7 +45,7 @@ export function encodeUtf8(text: string): Uint8Array {
 }
 
 /** Writes `text` into `bytes`, which must have room for it. Returns where it ends. */
-export function writeUtf8(text: string, bytes: Uint8Array, start: number): number {
+function writeUtf8(text: string, bytes: Uint8Array, start: number): number {
   let at = start;
   for (let i = 0; i < text.length; i++) {
     const unit = text.charCodeAt(i);
