@@ -12,6 +12,7 @@ import { afterAll, expect, test } from 'vitest';
 import { codeBlocks, isTriedAsPublished } from '../../tools/code-blocks.ts';
 import { REPOSITORY_DIR } from '../harness/paths.ts';
 import { builtRelease, PREVIOUS_RELEASE } from '../harness/releases.ts';
+import { afterStep } from './upgrade-steps.ts';
 import { linkDependencies } from './upgraded-project.ts';
 
 /** A program that handles a signal gets it after this time, and has to end well. */
