@@ -89,9 +89,9 @@ test.concurrent.for([
 ])(
   'without rerun, node-cron %s restarts the interrupted task with its due time',
   async ([, cron], { expect, onTestFinished }) => {
-    const warnings = [];
-    const log = { ...SILENT, warn: (...line) => warnings.push(JSON.stringify(line)) };
-    const common = { host: '127.0.0.1', port: 0, log, detector: 'grafana' } as const;
+    const errors = [];
+    const logger = { ...SILENT, error: (...line) => errors.push(line.join()) };
+    const common = { host: '127.0.0.1', port: 0, log: false, detector: 'grafana' } as const;
     const a = await joinCluster(common);
     const b = await joinCluster({ ...common, join: a.address });
     onTestFinished(() => Promise.all([a.close(), b.close()]));
@@ -103,7 +103,7 @@ test.concurrent.for([
         name,
         distributed: true,
         runCoordinator: there,
-        logger: SILENT,
+        logger,
         missedExecutionTolerance: 20_000,
       };
       const task = cron.schedule(when, ({ date }) => runs.push([name, date]), options);
@@ -124,9 +124,9 @@ test.concurrent.for([
     await a.leave();
     await expect.poll(() => runs, SOON).toEqual([['invoice', due]]);
 
-    expect(warnings.join()).not.toContain('the same name');
-    schedule('invoice', '* * * * * *');
-    await expect.poll(() => warnings.join(), SOON).toContain('the same name');
+    expect(errors.join()).not.toContain('another job of that name');
+    for (let count = 0; count < 2; count += 1) schedule('twin', '* * * * * *');
+    await expect.poll(() => errors.join(), SOON).toContain('another job of that name');
   },
 );
 
