@@ -1,12 +1,13 @@
 # yaml-language-server: $schema=../scenario.schema.json
 description: >-
-  All five servers lose power and start again at the same time. None of them says that it is ready before the ring is
+  All five servers lose power and start again at the same time. With the classic lifecycler, none is ready before the ring is
   complete, and they get their old tokens back.
 pain: After a power failure, nodes start with an empty ring and say that they are ready.
 nodes: 5
 duration: 5m
 config:
   ring:
+    lifecycler: classic
     num_tokens: 64
     tokens_file_path: tokens
 timeline:
