@@ -6,4 +6,5 @@ export {
   type KeyValuePair,
 } from './codecs/key-value-pair.ts';
 export type { TaskReport } from './tasks/report-messages.ts';
+export { isValuesFile } from './values/file-format.ts';
 export { decodeValuesFile, planValuesImport } from './values/import.ts';

@@ -5,7 +5,7 @@ import { checkRoom, checkValueKey, jsonOfValue } from './limits.ts';
 
 /** The keys and values in the text of a values file, of any cluster. `path` names it in errors. @throws {ValuesFileError} */
 export function decodeValuesFile(text: string, path: string): ReadonlyMap<string, unknown> {
-  return new Map(parseValuesFile(text, { path, codec: valuesCodec }).entries());
+  return new Map(parseValuesFile(text, { path, codec: valuesCodec }).values.entries());
 }
 
 /**

@@ -47,7 +47,7 @@ test.each([
   ['{"a":1}', 'is damaged'],
   [SAVED.slice(0, -10), 'checksum'],
   [SAVED.replace('"t":5', '"t":6'), 'checksum'],
-  [SAVED.replace('"version":1', '"version":2'), 'has version 2'],
+  [SAVED.replace('"version":1', '"version":3'), 'has version 3'],
   [SAVED.replace('"label":""', '"label":"prod"'), 'label "prod"'],
 ])('a bad file fails the start and is not overwritten (%#)', async (text, reason) => {
   const file = memoryFile(text);
