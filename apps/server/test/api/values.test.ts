@@ -176,3 +176,17 @@ test('a durable write answers when it is saved, or with 507', async () => {
   valuesFile.write = () => Promise.reject(new Error('ENOSPC'));
   expect(await at(3)('DELETE', '/k?durable=true')).toBe(507);
 });
+
+test('a batch is written in its order, and checked as single writes are', async () => {
+  const a = at(0);
+  const post = (batch: unknown) => a('POST', '', JSON.stringify(batch));
+  const one = { key: 'k', value: 1 };
+  expect(await post([one, { key: 'k', value: 2 }])).toEqual({ written: 2 });
+  expect(await a('POST', '', '[{"key":"k","value":9007199254740993}]')).toBe(400);
+  for (const batch of [one, [{ key: 'k' }], [{ ...one, ttl: 1 }], Array(251).fill(one)])
+    expect(await post(batch)).toBe(400);
+  expect(await post([{ key: 'k', value: 'x'.repeat(70_000) }])).toBe(400);
+  expect(await post([{ key: 'ml/values', value: 1 }])).toBe(409);
+  expect(await at(2)('POST', '', JSON.stringify([one]))).toBe(403);
+  expect(await a('GET', '')).toEqual([{ key: 'k', value: 2 }]);
+});

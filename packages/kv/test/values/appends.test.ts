@@ -1,4 +1,5 @@
 import { afterEach, beforeEach, expect, test } from 'vitest';
+import { counterCodec } from '../../src/codecs/counter.ts';
 import { valuesCodec } from '../../src/values/codec.ts';
 import { parseValuesFile } from '../../src/values/file-format.ts';
 import { TestCluster } from '../support/cluster.ts';
@@ -80,7 +81,7 @@ test('damage in an acknowledged save is an error, also in the last one', async (
   for (const key of ['a', 'b', 'c']) await values.set(key, 1, durable);
   for (const [at, key] of ['a', 'b', 'c'].entries())
     expect(() => parse(file.text.replace(`"${key}"`, '"x"'))).toThrow(`wrong in line ${at + 2}`);
-  expect(parse(`\ufeff${file.text.replaceAll('\n', '\r\n')}`).values.size).toBe(3);
+  expect(valuesIn(`\ufeff${file.text.replaceAll('\n', '\r\n')}`)).toEqual({ a: 1, b: 1, c: 1 });
 });
 
 test('the file does not grow with the number of writes', async () => {
@@ -99,8 +100,8 @@ test('counters are appended, and a deleted one stays deleted', async () => {
     await cluster.runtime.runFor(500);
   }
   expect(file.appended).toHaveLength(2);
-  await kv.delete('gone');
+  await kv.client(counterCodec).delete('gone');
   await cluster.runtime.runFor(500);
   const next = await start(appendingFile(file.text));
-  expect([await next.counter('kept').get(), await next.counter('gone').get()]).toEqual([4, 0]);
+  expect([await next.counter('kept').value(), await next.counter('gone').value()]).toEqual([4, 0]);
 });

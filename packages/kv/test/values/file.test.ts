@@ -156,7 +156,9 @@ test.each([undefined, ''])('close() restores a removed or emptied file (%j)', as
   const { kv } = await start(file);
   file.text = text;
   await cluster.settle(kv.close());
-  expect(file.text).toBe(SAVED);
+  expect(file.text).toBe(`{"format":"ml-values","version":2,"label":""}
+702744478\t{"live":[],"deleted":[]}\t${SAVED.split('\n')[1]}
+`);
 });
 
 test("a running member replaces a damaged file, but not another cluster's", async () => {

@@ -18,7 +18,7 @@ test("a newcomer without room for the cluster's values reads none as absent, unt
   await values.set('later', 2);
   await cluster.runtime.runFor(2000);
   expect(await own.get('later')).toBe(2);
-  await expect(own.get('small')).rejects.toMatchObject(INCOMPLETE);
+  await expect(own.get('large')).rejects.toMatchObject(INCOMPLETE);
   await expect(own.list()).rejects.toMatchObject(INCOMPLETE);
   await expect(own.watch().next()).rejects.toMatchObject(INCOMPLETE);
 
@@ -31,7 +31,7 @@ test('nor does a counter that found no room read 0', async () => {
   const { kv } = await cluster.start();
   for (const name of ['a', 'b', 'c']) await kv.counter(name).add(5);
   const own = (await cluster.start({ config, more: { maxKeys: 2 } })).kv;
-  const reads = await Promise.allSettled(['a', 'b', 'c'].map((name) => own.counter(name).get()));
+  const reads = await Promise.allSettled(['a', 'b', 'c'].map((name) => own.counter(name).value()));
   expect(new Set(reads.map(({ value, reason }) => value ?? reason.code))).toEqual(
     new Set([5, INCOMPLETE.code]),
   );

@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { MAX_BATCH_VALUES } from '../values-key.ts';
 import type { Described } from './common.ts';
 
 // ---- /kv, /kv/<key>, GET /kv-events ----
@@ -17,6 +18,13 @@ export const jsonValuesSchema = z
   .array(jsonValueSchema)
   .describe('By key.')
   .meta({ id: 'JsonValues' });
+
+export const valuesBatchSchema = z
+  .array(z.strictObject(jsonValueSchema.shape))
+  .max(MAX_BATCH_VALUES)
+  .meta({ id: 'ValuesBatch' });
+
+export const writtenSchema = z.object({ written: z.number() }).meta({ id: 'Written' });
 
 export const defaultKeySchema = z
   .object({ key: z.string() })

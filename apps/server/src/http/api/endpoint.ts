@@ -26,6 +26,8 @@ export interface EndpointSpec<Q extends z.ZodObject, B extends z.ZodType> {
   readonly body?: B;
   /** The body stays bytes, whatever its content type: `curl -d` calls JSON a form. */
   readonly hasRawBody?: boolean;
+  /** Decodes a raw body before its schema checks it. */
+  readonly parseBody?: (body: unknown) => unknown;
   readonly answer: z.ZodType | OtherContent;
   /** Whether a POST only reads, so that anybody who may read may send it. */
   readonly readsOnly?: boolean;
@@ -65,7 +67,13 @@ export function endpoint<Q extends z.ZodObject, B extends z.ZodType = z.ZodType>
     handle: (sources, request, reply) =>
       run({
         query: parseQuery(spec.query, request.query),
-        body: spec.body && parse(spec.body, request.body, 'The body'),
+        body:
+          spec.body &&
+          parse(
+            spec.body,
+            spec.parseBody ? spec.parseBody(request.body) : request.body,
+            'The body',
+          ),
         rest: restOf(request.params),
         request,
         reply,
