@@ -30,8 +30,7 @@ const urlOf = (gossipPort: number): string => `http://${at(gossipPort - 3000)}`;
 
 async function start(name: string, gossipPort: number, flags: Flags): Promise<TsNode> {
   const ports = { gossipPort, httpPort: gossipPort - 3000 };
-  const all = { 'ring.min-ready-duration': '0s', 'ring.lifecycler': 'basic', ...flags };
-  return cleanup.use(await TsNode.start({ name, namespace, ...ports, flags: all }));
+  return cleanup.use(await TsNode.start({ name, namespace, ...ports, flags }));
 }
 
 beforeAll(async () => {

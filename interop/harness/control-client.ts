@@ -7,9 +7,12 @@ const REQUEST_LIMIT_MS = 60_000;
 /** Requests to the HTTP control address of a program of the harness, or to a node's own pages. */
 export class ControlClient {
   readonly url: string;
+  readonly #headers: Readonly<Record<string, string>>;
 
-  constructor(url: string) {
+  /** @param headers sent with each request */
+  constructor(url: string, headers: Readonly<Record<string, string>> = {}) {
     this.url = url;
+    this.#headers = headers;
   }
 
   /** @throws {HarnessError} on any answer but 200. */
@@ -38,8 +41,9 @@ export class ControlClient {
   /** Any answer. */
   async request(path: string, init: RequestInit = {}): Promise<Response> {
     const signal = AbortSignal.timeout(REQUEST_LIMIT_MS);
+    const headers = { ...this.#headers, ...Object.fromEntries(new Headers(init.headers)) };
     try {
-      return await fetch(this.url + path, { redirect: 'manual', signal, ...init });
+      return await fetch(this.url + path, { redirect: 'manual', signal, ...init, headers });
     } catch (error) {
       const cause = error instanceof Error && error.cause !== undefined ? error.cause : error;
       throw new HarnessError(

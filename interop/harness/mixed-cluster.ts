@@ -64,6 +64,7 @@ const TS_FLAGS: Flags = {
   'ring.name': 'ingester',
   'ring.key': 'ring',
   'ring.join-foreign': true,
+  'ring.lifecycler': 'classic',
   'log.level': 'debug',
 };
 

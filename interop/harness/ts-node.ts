@@ -1,4 +1,6 @@
+import { readFileSync } from 'node:fs';
 import { execPath } from 'node:process';
+import { fileURLToPath } from 'node:url';
 
 import { serverMain } from './build.ts';
 import { ControlClient } from './control-client.ts';
@@ -10,6 +12,8 @@ import type { Namespace } from './netns.ts';
 import { freePort } from './ports.ts';
 
 const READY_LIMIT_MS = 90_000;
+const TOKEN_FILE = fileURLToPath(new URL('admin-token.txt', import.meta.url));
+const WITH_TOKEN = { authorization: `Bearer ${readFileSync(TOKEN_FILE, 'utf8').trim()}` };
 
 /** The status page as JSON, in the reference's names. */
 export interface MemberlistPage {
@@ -50,6 +54,7 @@ export interface RingPage {
 export const SHARED_RING: Flags = {
   'ring.key': 'ring',
   'ring.join-foreign': true,
+  'ring.lifecycler': 'classic',
   'ring.min-ready-duration': '0s',
 };
 
@@ -59,6 +64,7 @@ export interface TsNodeOptions {
   readonly join?: readonly string[];
   /** Default: loopback; inside a namespace its own address. */
   readonly bindAddress?: string;
+  /** Its pages are then not on loopback, so the node gets an admin token, which {@link TsNode.http} sends. */
   readonly namespace?: Namespace;
   /** Default: a free one; inside a namespace 7946. */
   readonly gossipPort?: number;
@@ -66,6 +72,8 @@ export interface TsNodeOptions {
   readonly httpPort?: number;
   /** More flags, without dash, over the defaults. */
   readonly flags?: Flags;
+  /** Its `ML_CLUSTER_SECRET`. Default: none. */
+  readonly secret?: string;
   /** Default true: return only when `GET /ready` answers 200. */
   readonly awaitReady?: boolean;
   /** Arguments for Node.js that end with the server's main file. Default: the build of the working tree. */
@@ -80,11 +88,16 @@ export class TsNode implements AsyncDisposable {
   readonly process: ManagedProcess;
   readonly http: ControlClient;
 
-  private constructor(name: string, gossipAddress: string, process: ManagedProcess, url: string) {
+  private constructor(
+    name: string,
+    gossipAddress: string,
+    process: ManagedProcess,
+    http: ControlClient,
+  ) {
     this.name = name;
     this.gossipAddress = gossipAddress;
     this.process = process;
-    this.http = new ControlClient(url);
+    this.http = http;
   }
 
   static async start(options: TsNodeOptions): Promise<TsNode> {
@@ -104,16 +117,18 @@ export class TsNode implements AsyncDisposable {
       'ring.instance-id': name,
       'server.http-listen-address': host,
       'server.http-listen-port': httpPort,
+      'server.admin-token-file': namespace && TOKEN_FILE,
       ...options.flags,
     };
     const process = await ManagedProcess.start({
       name: `node ${name}`,
       command: execPath,
       args: [...(options.program ?? [await serverMain()]), ...flagArguments(flags)],
+      env: options.secret === undefined ? {} : { ML_CLUSTER_SECRET: options.secret },
       namespace,
     });
-    const url = `http://${host}:${httpPort}`;
-    const node = new TsNode(name, `${bindAddress}:${gossipPort}`, process, url);
+    const http = new ControlClient(`http://${host}:${httpPort}`, namespace && WITH_TOKEN);
+    const node = new TsNode(name, `${bindAddress}:${gossipPort}`, process, http);
     try {
       if (options.awaitReady !== false) await node.ready();
       return node;

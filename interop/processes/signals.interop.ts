@@ -10,7 +10,7 @@ test('SIGHUP never ends a node: it reads the log level again, and names what nee
   try {
     const file = join(dir, 'config.yaml');
     await writeFile(file, 'server:\n  log_level: info\n');
-    const flags = { 'config.file': file, 'ring.min-ready-duration': '0s' };
+    const flags = { 'config.file': file };
     await using node = await TsNode.start({ name: 'a', flags });
 
     await writeFile(file, 'server:\n  log_level: debug\nmemberlist:\n  gossip_nodes: 7\n');

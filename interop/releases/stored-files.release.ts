@@ -35,6 +35,7 @@ describe.each(RELEASES)('files written by %s', (commit) => {
   test('a tokens file restores the same tokens', async () => {
     const flags = {
       'ring.tokens-file-path': join(scratchFolder(), 'tokens'),
+      'ring.lifecycler': 'classic',
       'ring.min-ready-duration': '0s',
     };
     const tokensOn = async (checkout: string) => {
