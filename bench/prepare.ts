@@ -3,9 +3,10 @@ import { goBinary } from '../interop/harness/build.ts';
 import { nodeBinary } from '../interop/harness/sqlite.ts';
 import { describeVersions } from './cluster/kinds.ts';
 import { compileWorkers } from './lib/compile.ts';
+import { etcdBinary } from './lib/etcd.ts';
 import { buildGo, buildGoPeer } from './lib/go-peer.ts';
 
 compileWorkers();
 console.log(buildGoPeer(), await describeVersions());
 console.log(buildGo('cluster'), buildGo('mixed'), buildGo('ckit'));
-console.log(await goBinary('hashicorp'), await nodeBinary(24));
+console.log(etcdBinary(), await goBinary('hashicorp'), await nodeBinary(24));

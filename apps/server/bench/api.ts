@@ -1,5 +1,5 @@
 /**
- * What the API costs: `pnpm --filter @ml/server bench` after a build.
+ * What the API costs: `pnpm --filter @ml/server bench` after a build. It needs micromamba, for etcd.
  * Everything is counted in CPU time of the serving process, so that other work on the machine counts little.
  * Writes bench/results/api.md.
  */
@@ -16,7 +16,8 @@ import { sized } from '../../../bench/lib/quick.ts';
 import { type StatedLimit, verdict } from '../../../bench/lib/verdict.ts';
 import { SimCluster, type SimMember } from '../test/support/cluster.ts';
 import { pagesOf } from '../test/support/pages.ts';
-import { type Load, sendLoads } from './load.ts';
+import { type Call, sendFrom, sendLoads } from './load.ts';
+import { valuesTable } from './values.ts';
 
 const KEY = 'collectors/ml-ring';
 const KEYS_AT_ONCE = 1000;
@@ -67,24 +68,20 @@ function cpuMs(since?: NodeJS.CpuUsage): number {
 async function costOf(
   app: FastifyInstance,
   client: ChildProcess,
-  load: Omit<Load, 'port'>,
+  { requests, ...call }: Call & { readonly requests: number },
 ): Promise<number> {
   const { port } = app.server.address() as AddressInfo;
   const since = process.cpuUsage();
-  await new Promise((resolve) => {
-    client.once('message', resolve);
-    client.send({ ...load, port });
-  });
-  return (cpuMs(since) * 1000) / load.requests;
+  await sendFrom(client, { port, requests, calls: [call] });
+  return (cpuMs(since) * 1000) / requests;
 }
 
-async function lookUps(): Promise<readonly Row[]> {
+async function lookUps(client: ChildProcess): Promise<readonly Row[]> {
   const { cluster, member } = await observer(30);
   const api = pagesOf(member, cluster);
   const empty = fastify();
   empty.get('/', async () => ({}));
   for (const app of [api, empty]) await app.listen({ port: 0, host: '127.0.0.1' });
-  const client = fork(new URL(import.meta.url), ['load']);
   const keys = Array.from({ length: KEYS_AT_ONCE }, (_, i) => `tenant-${i}/login`);
   const one = { path: '/api/v1/owners?key=tenant-42%2Flogin' };
   const many = { path: '/api/v1/owners', body: JSON.stringify({ keys }) };
@@ -99,7 +96,6 @@ async function lookUps(): Promise<readonly Row[]> {
     if (round === 0) continue;
     for (const name of ['empty', 'one', 'many'] as const) costs[name].push(now[name]);
   }
-  client.kill();
   for (const app of [api, empty]) await app.close();
   // What else the machine does only adds to a turn, so the cheapest one tells most.
   const single = Math.min(...costs.one);
@@ -157,7 +153,11 @@ async function heartbeats(): Promise<readonly Row[]> {
 }
 
 async function main(): Promise<void> {
-  const rows = [...(await lookUps()), ...(await heartbeats())];
+  const client = fork(new URL(import.meta.url), ['load']);
+  const values = await valuesTable(client);
+  console.log(values);
+  const rows = [...(await lookUps(client)), ...(await heartbeats())];
+  client.kill();
   const table = [
     '| figure | measured | claim | |',
     '|---|---|---|---|',
@@ -178,9 +178,14 @@ async function main(): Promise<void> {
     '',
     table,
     '',
+    'Each server below is a process of its own, with 16 connections. etcd is asked through its HTTP gateway, with serializable reads,',
+    'and runs with `--unsafe-no-fsync` unless the write is durable.',
+    '',
+    values,
+    '',
   ].join('\n');
   writePage('../../bench/results/api.md', text);
-  if (rows.some(({ holds }) => !holds)) missTarget();
+  if (rows.some(({ holds }) => !holds) || values.includes(verdict(false))) missTarget();
 }
 
 if (process.argv.includes('load')) sendLoads();

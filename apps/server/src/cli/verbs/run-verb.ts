@@ -2,6 +2,7 @@ import { stdout } from 'node:process';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { readAdminToken } from '../../http/admin-token.ts';
 import { exitIfOutputWaits } from '../exit.ts';
+import { skipOptimisingFetch } from '../v8-flags.ts';
 import { ApiClient, ApiError } from './api-client.ts';
 import { exitCodes, type ParsedVerb, type Terminal } from './verb.ts';
 
@@ -29,16 +30,6 @@ export async function runVerb({ verb, args, options }: ParsedVerb): Promise<numb
     // From here on, Ctrl-C ends the process. Removing the listener would drop a signal that Node has yet to dispatch.
     interrupted.signal.onabort = () => process.kill(process.pid, 'SIGINT');
   }
-}
-
-/** V8 optimises the WebAssembly of fetch's HTTP parser within the first responses, which takes up to 100 ms of CPU time and 30 MiB. */
-function skipOptimisingFetch(): void {
-  // A V8 that lacks the flag would print an error.
-  if (Number.parseInt(process.versions.node, 10) > 24 || 'bun' in process.versions) return;
-  const { setFlagsFromString } = process.getBuiltinModule('node:v8');
-  // This loads fetch first, since a changed flag invalidates the code cache of Node's own modules.
-  new Headers();
-  setFlagsFromString('--wasm-tiering-budget=2000000000');
 }
 
 function terminalUntil(signal: AbortSignal): Terminal {
