@@ -32,8 +32,6 @@ export async function assemble(
     metrics,
   });
   try {
-    // Without this wait, a member that cannot reach its seeds would own every key.
-    await kv.ready();
     const ring = await joinRing({ kv, name: 'workers' });
     await ring.ready();
     return { kv, ring, registry };

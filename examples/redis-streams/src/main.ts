@@ -34,12 +34,9 @@ function failOver(error: Error): never {
 }
 
 const kv = await joinKv({ name: NAME, host: HOST, join: JOIN.split(','), secret: CLUSTER_SECRET });
-// Without this wait, a consumer with a typo in JOIN would run every stream alone.
-await kv.ready();
 const ring = await joinRing({ kv, name: 'consumers' });
 ring.runPerKey(STREAMS, (stream, { signal }) => consume(redis, stream, signal).catch(failOver), {
   balance: true,
-  handover: {},
 });
 
 // For a readiness probe.

@@ -4,7 +4,9 @@ import { SimNetwork } from '@ml/transport/sim';
 import { describe, expect, test } from 'vitest';
 import { joinRing, Read, ringCodec } from '../src/index.ts';
 import { InstanceDesc, RingDesc, Tokens } from '../src/model/index.ts';
-import { key, startUnixS, world } from './support/lifecyclers.ts';
+import { startUnixS, world } from './support/lifecyclers.ts';
+
+const key = 'collectors/test-ring';
 
 describe('a process that is behind its store, R-90', () => {
   /** Instance `a`, and one heartbeat of `b`. */
@@ -13,7 +15,7 @@ describe('a process that is behind its store, R-90', () => {
     let behindSince = Number.POSITIVE_INFINITY;
     kv.behindMs = () => Math.max(0, runtime.clock.now() - behindSince);
     const store = { runtime, identity: { id: 'a', addr: 'a:1' }, client: () => kv };
-    const { ring } = await settle(joinRing({ kv: store, name: 'test', key, joinForeign: true }));
+    const { ring } = await settle(joinRing({ kv: store, name: 'test', key }));
     const b = { id: 'b', state: 'ACTIVE', heartbeatUnixS: startUnixS, tokens: Tokens.of([1]) };
     kv.receive(key, RingDesc.of([InstanceDesc.of(b)]));
     return {
@@ -91,7 +93,7 @@ describe('an instance whose seed is busy, G-79', () => {
     },
   );
 
-  test('names a seed that hangs, and is ready once that refuses connections', async () => {
+  test('names a seed that hangs, and keeps waiting when that refuses connections', async () => {
     const { runtime, start } = await setUp();
     const old = await runtime.settle(start('old', '10.0.0.1', [], 3_600_000));
     const { joined } = await runtime.settle(start('new', '10.0.0.2', ['10.0.0.1:7946']));
@@ -99,6 +101,6 @@ describe('an instance whose seed is busy, G-79', () => {
     expect(await joined.waitingFor()).toContain('the seed 10.0.0.1:7946 accepts connections');
     await old.kv.close();
     await runtime.runFor(1000);
-    expect(await joined.waitingFor()).toBeUndefined();
+    expect(await joined.waitingFor()).toContain('no member has answered yet at 10.0.0.1:7946');
   });
 });

@@ -9,13 +9,13 @@ describe('the ring flags', () => {
     expect(ownRingOf(flags)).toMatchObject({ name: 'ml', key: 'collectors/ml-ring' });
     expect(flags).toMatchObject({
       mode: 'member',
-      lifecycler: 'classic',
-      replicationFactor: 1,
+      lifecycler: 'basic',
+      replicationFactor: 3,
       zoneAwarenessEnabled: false,
       excludedZones: [],
       numTokens: 128,
       heartbeatPeriodMs: 5000,
-      heartbeatTimeoutMs: 60_000,
+      heartbeatTimeoutMs: 20_000,
       joinAfterMs: 0,
       observePeriodMs: 0,
       minReadyDurationMs: 15_000,
@@ -87,12 +87,12 @@ test('keys of texts are FNV-1a', () => {
 
 test.each<[object, string]>([
   [
-    {},
+    { lifecycler: 'classic', replicationFactor: 1 },
     'Each key has one owner: after a crash the keys of an instance have none until it is back or somebody forgets it. No new instance gets ready meanwhile.',
   ],
   [
-    { lifecycler: 'basic', replicationFactor: 3 },
-    'Each key has 3 replicas, a majority of which must be healthy. An instance that crashes stays in the ring until it is back, or has been silent for 600 s.',
+    {},
+    'Each key has 3 replicas, and the next healthy one owns it 20 s after a crash at the latest. An instance that crashes stays in the ring until it is back, or has been silent for 200 s.',
   ],
 ])('settings %j say what they mean after a crash', (more, text) => {
   expect(afterCrash({ ...defaultsOf(ringSection), ...more })).toBe(text);

@@ -19,8 +19,9 @@ describe('a deploy', () => {
     return world;
   }
 
-  test('overlaps without the option', async () => {
-    expect((await deploy({ handover: undefined })).faults).toContain('shard-0 overlaps');
+  test('keeps the order without any option', async () => {
+    const { faults } = await deploy({ handover: undefined });
+    expect(faults.filter((fault) => fault.endsWith('overlaps'))).toEqual([]);
   });
 
   test.each([
@@ -43,7 +44,9 @@ describe('a deploy', () => {
 
 test('two newcomers that do not know each other keep the order', async () => {
   const { runtime, openStore } = cluster(1, { latencyMs: [20, 20] });
-  const quiet = { gossip: { gossipIntervalMs: 0, probeIntervalMs: 0, pushPullIntervalMs: 0 } };
+  const quiet = {
+    gossip: { gossipIntervalMs: 3_600_000, probeIntervalMs: 0, pushPullIntervalMs: 0 },
+  };
   await runtime.settle(openStore(1, [], quiet));
   const stores = await runtime.settle(
     Promise.all([2, 3].map((at) => openStore(at, seeds(1), quiet))),
@@ -173,7 +176,7 @@ test('a restart after an error or a new value asks nobody', async () => {
   const sites = kv.values({ prefix: 'sites/' });
   await sites.set('a', 1);
   const task = vi.fn(() => Promise.reject(new Error('down')));
-  ring.runPerKey(sites, task, { handover: {}, onError: vi.fn() });
+  ring.runPerKey(sites, task, { onError: vi.fn() });
   await runtime.runFor(50);
   bystander.pause();
   await runtime.runFor(200);
@@ -204,15 +207,13 @@ describe('refusals', () => {
   });
 });
 
-test('a member whose seed is silent waits for its join, but runs all tasks within 15 s', async () => {
+test('a member whose seed is silent runs no task', async () => {
   const { grow, start, runtime, served } = consumers();
   const [seed] = await grow(1);
   seed.crash();
   await start(2, 1);
-  await runtime.runFor(11_000);
+  await runtime.runFor(120_000);
   expect(served()).toBe(0);
-  await runtime.runFor(2000);
-  expect(served()).toBe(SHARDS.length);
 });
 
 describe.each(['dns+workers:7946', 'workers:7946'])('while DNS has no address for %s', (name) => {
@@ -226,15 +227,16 @@ describe.each(['dns+workers:7946', 'workers:7946'])('while DNS has no address fo
   });
 
   test.each([
-    ['as long as values do', {}, {}, 60_000],
-    ['for joinWaitMs', {}, { joinWaitMs: 20_000 }, 20_000],
-    ['for a timeoutMs that is set', { timeoutMs: 5000 }, {}, 5000],
-  ])('tasks wait %s', async (_, handover, store, waitMs) => {
-    const { start, runtime, served } = consumers({ handover });
+    ['by default', {}, {}],
+    ['beyond joinWaitMs', {}, { joinWaitMs: 20_000 }],
+    ['beyond handover.timeoutMs', { timeoutMs: 5000 }, {}],
+  ])('tasks wait %s', async (_, handover, store) => {
+    const { start, runtime, dns, served } = consumers({ handover });
     await start(1, 0, { join: [name], ...store });
-    await runtime.runFor(waitMs - 500);
+    await runtime.runFor(70_000);
     expect(served()).toBe(0);
-    await runtime.runFor(1000);
+    dns.answer = [hostOf(1)];
+    await runtime.runFor(60_000);
     expect(served()).toBe(SHARDS.length);
   });
 });

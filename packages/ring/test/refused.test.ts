@@ -17,19 +17,17 @@ async function besideAnotherLabel() {
   cluster.setSeeds(SEED, NEWCOMER);
   const kv = await start('shpo');
   const ring = await cluster.settle(joinRing({ kv, name: 'workers' }));
-  const signals = { plain: [], ordered: [] };
-  const task = (key, { signal }) => void signals[key].push(signal);
-  ring.runPerKey(['plain'], task);
-  ring.runPerKey(['ordered'], task, { handover: {} });
+  const signals = [];
+  ring.runPerKey(['k'], (_, { signal }) => void signals.push(signal));
   await cluster.runtime.runFor(120_000);
   return { cluster, seed, kv, ring, signals, start };
 }
 
-test('a newcomer that learns of a refusal stops its tasks, and starts none with handover', async () => {
+test('a newcomer that is refused starts no task', async () => {
   const { seed, kv, ring, signals } = await besideAnotherLabel();
   expect(kv.waitingFor).toMatch(/seed 10.0.0.1:7946 refuses .* another label/);
   expect(await ring.waitingFor()).toBe(kv.waitingFor);
-  expect(signals).toMatchObject({ plain: [{ aborted: true }], ordered: [] });
+  expect(signals).toEqual([]);
   expect(seed.joinState.type).toBe('alone');
 });
 
@@ -38,7 +36,7 @@ test('the wait ends when DNS no longer lists the seed', async () => {
   cluster.setSeeds(NEWCOMER);
   await cluster.runtime.runFor(8000);
   expect([kv.joinState.type, await ring.waitingFor()]).toEqual(['alone', undefined]);
-  expect(signals.ordered).toMatchObject([{ aborted: false }]);
+  expect(signals).toMatchObject([{ aborted: false }]);
 });
 
 test('the wait outlasts a hang of the seed', async () => {

@@ -45,14 +45,12 @@ describe.each([
 });
 
 test.each(['close', 'shutdown'])(
-  "the deprecated joinRing() leaves no timer after its store's %s()",
+  "joinRing() leaves no timer after its store's %s()",
   async (stop) => {
     const { runtime, openStore, start } = cluster();
     const stays = await start(1, []);
     const { kv } = await runtime.settle(openStore(2, seeds(1), { codecs: [ringCodec] }));
-    const identity = { ...kv.identity, zone: '' };
-    const { key } = stays.ring.ring;
-    await runtime.settle(joinRing({ kv, key, identity, runtime: kv.runtime }));
+    await runtime.settle(joinRing({ kv, name: 'workers' }));
     await runtime.runFor(3000);
     await runtime.settle(kv[stop]());
     expect(ownerIds(stays).includes('i2')).toBe(stop === 'close');
@@ -70,6 +68,7 @@ test("a sole seed that restarts stays ready when its predecessor's tombstone arr
     await first.ring.lifecycler.changeReadOnly(isReadOnly);
   await runtime.settle(first.kv.shutdown());
   const { ring } = await start(1, seeds(1));
+  await runtime.settle(ring.ready({ timeoutMs: 2000 }));
   await during(4000, async () => expect(await ring.waitingFor()).toBeUndefined());
   expect(ring.ring.instances).toHaveLength(3);
 });

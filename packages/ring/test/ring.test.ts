@@ -257,14 +257,14 @@ describe('metrics', () => {
       1, 1, 0, 0, 0,
     ]);
     expect(oldest('ACTIVE')).toBe(startUnixS);
-    expect(oldest('PENDING')).toBe(0);
+    expect(oldest('PENDING')).toBeUndefined();
     expect(metrics.value('ring_tokens_total', { name: 'test' })).toBe(2);
     // Nothing changes in the ring, but time goes by.
     await at.runtime.runFor(61_000);
     expect(['ACTIVE', 'LEAVING', 'PENDING', 'JOINING', 'Unhealthy'].map(members)).toEqual([
       0, 1, 0, 0, 1,
     ]);
-    expect(oldest('ACTIVE')).toBe(0);
+    expect(oldest('ACTIVE')).toBeUndefined();
     expect(oldest('Unhealthy')).toBe(startUnixS);
   });
 

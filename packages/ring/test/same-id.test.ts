@@ -93,7 +93,7 @@ test.each([10_000, 11_000])(
   },
 );
 
-test('a restart at another address after a crash is ready, and runs its tasks, after 4 s', async () => {
+test('a restart at another address after a crash is ready after 4 s, and runs its tasks after 6.5 s', async () => {
   const { runtime, all, register, isReady } = await twins(3);
   const [other, crashed, restarted] = all;
   await runtime.settle(register(other, { instance: { id: 'other' } }));
@@ -103,8 +103,10 @@ test('a restart at another address after a crash is ready, and runs its tasks, a
   await runtime.settle(crashed.kv.close());
   await runtime.settle(register(restarted));
   await runtime.runFor(4200);
-  expect(restarted.tasks.owned).toEqual(owned);
   expect(await isReady(restarted)).toBe(true);
+  // The handover waits for the crashed member, which is still listed.
+  await runtime.runFor(2300);
+  expect(restarted.tasks.owned).toEqual(owned);
 });
 
 test('a younger process that is behind does not take unread heartbeats for silence', async () => {

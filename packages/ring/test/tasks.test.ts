@@ -88,7 +88,9 @@ describe('keys from the store', () => {
     await runtime.runFor(60_000);
     expect(states(tasks)).toEqual({ x: 'failing' });
     await write('x', 'http://b');
-    expect(tasks.list()).toEqual([{ key: 'x', state: 'returned', failures: 0 }]);
+    expect(tasks.list()).toEqual([
+      { key: 'x', state: 'returned', failures: 0, waitingFor: [], passedOver: [] },
+    ]);
   });
 
   test.each([false, true])('a burst is spread over turns (balance: %s)', async (balance) => {
@@ -212,7 +214,9 @@ test('the metrics sum the calls on a ring, and the handle has the last error', a
   expect(counts()).toEqual([2, 1, 1]);
   await runFor(1000);
   expect([counts(), metrics.sum('ml_ring_task_failures_total')]).toEqual([[3, 0, 1], 1]);
-  expect(flaky.list()).toEqual([{ key: 'x', state: 'running', failures: 1, lastError }]);
+  expect(flaky.list()).toEqual([
+    { key: 'x', state: 'running', failures: 1, lastError, waitingFor: [], passedOver: [] },
+  ]);
   await at.settle(ring.close());
   expect(metrics.series('ml_ring_tasks').map(({ value }) => value)).toEqual([0, 0, 0, 0, 0, 0]);
   expect(signals[1].reason).toBeInstanceOf(AbortedError);

@@ -219,17 +219,6 @@ describe('the search list', () => {
     );
   });
 
-  test.each([
-    ['members', true],
-    ['members.ns.svc.cluster.test', false],
-  ])('says whether a denial came before the failure for %s', async (failing, isPartial) => {
-    await withServer(
-      ({ name }) => ({ rcode: name === failing ? RCODE.SERVFAIL : RCODE.NXDOMAIN }),
-      (resolver) => expect(resolver.lookupSrv('members', {})).rejects.toMatchObject({ isPartial }),
-      { conf },
-    );
-  });
-
   test('causes an error if one name fails and no other is found', async () => {
     await withServer(
       ({ name }) => ({

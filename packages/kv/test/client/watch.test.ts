@@ -84,7 +84,7 @@ describe('a watch of a key', () => {
   });
 
   test.each([0, 100])(
-    'works while the store is still joining (notify interval %i)',
+    'waits for the join without limit (notify interval %i)',
     async (notifyIntervalMs) => {
       const c = fresh();
       c.setSeeds();
@@ -92,11 +92,13 @@ describe('a watch of a key', () => {
         config: { joinMembers: ['dns+seeds:7946'], maxJoinRetries: 0, notifyIntervalMs },
       });
       const { seen } = record(node.client.watchKey('k'), 'a');
-      await c.runtime.runFor(1);
-      await write(c, node, 1);
-      await c.runtime.runFor(100);
-      expect(seen).toEqual([undefined, 1]);
-      expect(node.kv.state.type).toBe('running');
+      await c.runtime.runFor(120_000);
+      expect(seen).toEqual([]);
+      const other = await c.start();
+      await write(c, other, 1);
+      await c.settle(other.kv.memberlist.join(`${node.ip}:7946`));
+      await c.runtime.runFor(300);
+      expect(seen).toEqual([1]);
     },
   );
 

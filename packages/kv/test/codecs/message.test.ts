@@ -147,14 +147,9 @@ test.each([
   [{ at: new Date(0) }, 'the Date in Score.at'],
   [{ byName: new Map([['a', {}]]) }, 'the Map in Score.byName'],
   [{ byName: { a: { secnods: 1 } } }, 'secnods'],
-])('what protobufjs stores as empty is warned of once (%#)', (fields, warning) => {
-  using warn = vi.spyOn(console, 'warn').mockImplementation(() => {});
+])('what protobufjs would store as empty is refused (%#)', (fields, reason) => {
   const codec = codecOf(
     'message Time { int64 seconds = 1; } Time at = 1; map<string, Time> by_name = 2;',
   );
-  codec
-    .of({ at: { seconds: 1 } })
-    .with(fields)
-    .with(fields);
-  expect(warn.mock.calls.map(String)).toEqual([expect.stringContaining(warning)]);
+  expect(() => codec.of({ at: { seconds: 1 } }).with(fields)).toThrow(reason);
 });

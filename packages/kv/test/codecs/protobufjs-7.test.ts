@@ -21,9 +21,9 @@ test.each(['beside version 8', 'alone'])(
       points: '1000',
       holder: 'ann',
     });
-    expect(warn.mock.calls.map(String)).toEqual([
-      expect.stringContaining('unknown fields of Score'),
-    ]);
+    expect(warn.mock.calls.map(String)).toEqual(
+      [older, newer].map(() => expect.stringContaining('unknown fields of Score')),
+    );
   },
 );
 

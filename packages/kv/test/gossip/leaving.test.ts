@@ -28,21 +28,22 @@ describe('leaving', () => {
     expect(third.kv.state.type).toBe('terminated');
   });
 
-  test('does not send changes that are made meanwhile, but sends deletions', async () => {
+  test('refuses the changes that it could not hand over, and hands over the others', async () => {
     const c = fresh();
-    const nodes = await c.startMany(2, { config: { pushPullIntervalMs: 0 } });
-    const [first, second] = nodes;
-    if (first === undefined || second === undefined) return expect.unreachable();
-    await put(c, first, 'k', 'a', 1);
+    const [first, second] = await c.startMany(2, { config: { pushPullIntervalMs: 0 } });
     await c.runtime.runFor(5000);
-    const left = first.kv.leave();
-    await put(c, first, 'k', 'a', 2);
-    await first.client.delete('k');
+    const visits = first.kv.counter('visits');
+    await visits.add(1);
+    const left = first.kv.shutdown();
+    const late = [
+      visits.add(1),
+      first.client.cas('k', () => undefined),
+      first.kv.values().set('k', 1),
+    ];
+    for (const { reason } of await c.settle(Promise.allSettled(late)))
+      expect(reason).toHaveProperty('code', 'ML_KV_CLOSED');
     await c.settle(left);
-    await c.runtime.runFor(1000);
-    expect(second.kv.entry('k')?.deleted).toBe(true);
-    const warned = c.log.lines.filter(({ message }) => message.includes('is leaving'));
-    expect(warned).toHaveLength(1);
+    expect(await second.kv.counter('visits').value()).toBe(1);
   });
 
   test('waits for own changes to be sent, but only up to the limit', async () => {

@@ -19,11 +19,11 @@ test.each([
     memoryFile(),
   ],
 ])(
-  'a member that has never reached its seed stops with %s, and warns: %s',
+  'a first member that has never reached its other seed stops with %s, and warns: %s',
   async (_, warns, write, valuesFile) => {
     const cluster = new TestCluster();
     const node = await cluster.start({
-      config: { joinMembers: [`10.0.0.9:${PORT}`] },
+      config: { joinMembers: [`10.0.0.1:${PORT}`, `10.0.0.9:${PORT}`] },
       more: { valuesFile },
     });
     await cluster.settle(write(cluster, node));

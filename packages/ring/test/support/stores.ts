@@ -71,7 +71,9 @@ export function cluster(seed = 1, { mode = 'tcp', ...link } = {}) {
   const start = (...args) => runtime.settle(open(...args));
   const grow = async (count, options) => {
     const all = [];
-    for (let at = 1; at <= count; at++) all.push(await start(at, seeds(1), options));
+    // As its own seed, a single member would wait for others.
+    const join = count === 1 ? [] : seeds(1);
+    for (let at = 1; at <= count; at++) all.push(await start(at, join, options));
     await runtime.runFor(3000);
     return all;
   };
