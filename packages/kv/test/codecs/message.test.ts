@@ -1,5 +1,5 @@
 import protobuf from 'protobufjs';
-import { expect, test, vi } from 'vitest';
+import { expect, test } from 'vitest';
 import { protobufCodec } from '../../src/index.ts';
 import { messageCodec } from '../../src/protobufjs.ts';
 import { mapCodec, TestCluster } from '../support/cluster.ts';
