@@ -11,7 +11,6 @@ import {
   renderYaml,
 } from '@ml/config';
 import { ringKeyOf } from '@ml/ring/config';
-import { isRecord } from '@ml/runtime';
 import {
   type Fetched,
   isUrl,
@@ -20,6 +19,7 @@ import {
 } from '../config/config-source.ts';
 import { withDependentDefaults } from '../config/dependent-defaults.ts';
 import { configWithoutSecret } from '../config/own-secret.ts';
+import { hasPrintedSecretFile, wasPrintedWhole, withoutJoinWait } from '../config/printed-file.ts';
 import type { RingKnowledge } from '../config/ring-knowledge.ts';
 import { type ServerConfig, serverSection } from '../config/server-config.ts';
 import { type Skipped, skippedOf } from '../config/skipped.ts';
@@ -121,7 +121,7 @@ export function readConfig(
   const otherFile = given.texts.at(-1)?.text;
   const canBeShared = file !== undefined && ignoreUnknownKeys;
   const shared = canBeShared ? ((otherFile ? undefined : named) ?? productIn(file)) : undefined;
-  const yaml = shared ? expand(shared, file ?? '') : (file ?? '');
+  const { yaml, warnings: outdated } = withoutJoinWait(shared ? expand(shared, file ?? '') : (file ?? ''));
   const unknownKeys: ConfigFault[] = [];
   const load = (argv: ParsedFlags, onIgnoredKey: (error: ConfigFault) => void = () => {}) =>
     withHints(() =>
@@ -173,7 +173,7 @@ export function readConfig(
   const hasPrintedFalse =
     written.cluster.tlsRequireClientCert === false &&
     !flags.texts.has(CLIENT_CERT) &&
-    listsEveryTlsKey(tree);
+    wasPrintedWhole(tree);
   if (hasPrintedFalse) texts.set(CLIENT_CERT, ['auto']);
   const { program, ...loaded } = load({ ...flags, texts });
   const config = configWithoutSecret(loaded, env);
@@ -193,6 +193,7 @@ export function readConfig(
   const warnings = [
     ...skipped.warnings,
     ...given.warnings,
+    ...outdated,
     ...(hasPrintedFalse && config.memberlist.tlsEnabled ? [PRINTED_FALSE] : []),
     ...(chart ? [HELM_VALUES] : []),
     ...explicit
@@ -230,7 +231,7 @@ export function readConfig(
     knowledge: {
       explicit: new Set(ringOptions),
       product,
-      asksForSecret: explicit.includes('secret.file'),
+      asksForSecret: flags.texts.has('secret.file') || (explicit.includes('secret.file') && !hasPrintedSecretFile(tree)),
       observesByDefault: observes && !isAskedFor,
       followsData: (observes || config.ring.mode === 'observer') && !namesRing(config, ringOptions),
       isOnKubernetes,
@@ -256,13 +257,6 @@ export function readConfig(
     isPrinted: program.printConfig,
     given: new Set([...explicit, ...texts.keys()]),
   };
-}
-
-/** A file that spells out an empty list of allowed names was printed whole, so its other TLS keys are no choices. */
-function listsEveryTlsKey(tree: unknown): boolean {
-  const cluster = isRecord(tree) ? tree['cluster'] : undefined;
-  const names = isRecord(cluster) ? cluster['tls_allowed_names'] : undefined;
-  return Array.isArray(names) && names.length === 0;
 }
 
 /** The options that differ from their defaults, as their flags would give them. */

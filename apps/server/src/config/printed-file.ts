@@ -1,0 +1,34 @@
+// `-print.config` up to 0.10.0 listed every option with that release's default. Such a file opens, but those defaults are no choices.
+import { isRecord } from '@ml/runtime';
+
+/** The block as it was printed. Its second option does not exist any more. */
+const PRINTED_JOIN_WAIT = /^(values:\r?\n +file_path:.*\r?\n) +join_wait: *(.*)/m;
+
+/** The text with an empty line for `values.join_wait`, and a warning unless that had its default. */
+export function withoutJoinWait(yaml: string): {
+  readonly yaml: string;
+  readonly warnings: readonly string[];
+} {
+  const value = PRINTED_JOIN_WAIT.exec(yaml)?.[2] ?? 'auto';
+  const warning = 'values.join_wait is ignored: a node answers 503 until it has joined. Remove it';
+  return {
+    yaml: yaml.replace(PRINTED_JOIN_WAIT, '$1'),
+    warnings: value === 'auto' ? [] : [warning],
+  };
+}
+
+/** Only such a file spells out an empty list of allowed names. */
+export function wasPrintedWhole(tree: unknown): boolean {
+  const names = valueAt(tree, 'cluster', 'tls_allowed_names');
+  return Array.isArray(names) && names.length === 0;
+}
+
+/** Whether `secret.file` is the printed default, and not a variable that may be unset. */
+export function hasPrintedSecretFile(tree: unknown): boolean {
+  return wasPrintedWhole(tree) && valueAt(tree, 'secret', 'file') === '';
+}
+
+function valueAt(tree: unknown, block: string, key: string): unknown {
+  const options = isRecord(tree) ? tree[block] : undefined;
+  return isRecord(options) ? options[key] : undefined;
+}
