@@ -21,7 +21,7 @@ test('a node that has not joined answers 503 for values and owners, and then the
   await cluster.start(1000);
   await apiOf(first, cluster)('/kv/flag', 'PUT', { on: true });
   const partition = cluster.network.partition(['10.0.0.1'], ['10.0.0.2']);
-  const late = cluster.add('b', { config: { values: { joinWaitMs: 0 } } });
+  const late = cluster.add('b');
   await cluster.during(late.start());
   await cluster.runtime.runFor(35_000);
   const api = apiOf(late, cluster);
@@ -39,10 +39,10 @@ test('a node that has not joined answers 503 for values and owners, and then the
     expect([statusCode, headers['retry-after']], request[0]).toEqual([503, '1']);
     expect(body).toContain('10.0.0.1');
   }
-  // It now counts as the first. The flag holds values back, but owners answer as /ready does.
-  await cluster.runtime.runFor(55_000);
-  expect(await late.readiness()).toBe('ready');
-  expect((await api('/owners?key=k')).statusCode).toBe(200);
+  // No time makes it the first while its other seed is silent.
+  await cluster.runtime.runFor(300_000);
+  expect(await late.readiness()).not.toBe('ready');
+  expect((await api('/owners?key=k')).statusCode).toBe(503);
   expect((await api('/kv/flag')).statusCode).toBe(503);
   partition[Symbol.dispose]();
   await cluster.runtime.runFor(90_000);
@@ -121,6 +121,7 @@ test('each operation of the OpenAPI document has its own id, and changes name th
   ).toEqual([
     'postForget',
     'deleteStoreByKey',
+    'postKv',
     'putKvByKey',
     'deleteKvByKey',
     'putKvDefaultsByKey',

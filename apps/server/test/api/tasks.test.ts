@@ -71,15 +71,12 @@ test('names the worker that runs each key, and leads with what fails', async () 
   });
 });
 
-test.each([
-  [undefined, (n) => `workers, ${n} stopping, ${n} keys with two tasks`],
-  [{}, (n) => `workers, ${n} waiting, ${n} stopping`],
-])('shows a worker that drains after leaving (handover: %j)', async (handover, headline) => {
+test.each([undefined, {}])('shows a worker that drains after leaving (handover: %j)', async (handover) => {
   const { ask, workers } = await fleet(({ ring }) => ring.runPerKey(KEYS, forever, { handover }));
   await ask();
   const { length } = workers[0].tasks.owned;
   void workers[0].ring.leave();
-  expect(tasksHeadline(await ask())).toBe(`${24 + length} tasks on 3 ${headline(length)}`);
+  expect(tasksHeadline(await ask())).toBe(`${24 + length} tasks on 3 workers, ${length} waiting, ${length} stopping`);
 });
 
 test('two calls with the same keys are no duplicates, and keys that nobody runs are counted', async () => {

@@ -83,12 +83,16 @@ test.each([
   );
 });
 
-test('an observer prints what was set or inherited, and a member every key but an unset secret file', () => {
+test('an observer prints what was set or inherited, and a member every key but two empty ones', () => {
   const { ring, memberlist } = parse(printed(`${OF_URL} -ring.heartbeat-timeout=1m`));
   expect(ring).toEqual({ mode: 'observer', heartbeat_timeout: '1m0s' });
   expect(memberlist).toMatchObject({ cluster_label: 'shop', gossip_interval: '200ms' });
   const all = parse(renderYaml(serverSection, read('').config));
-  expect(parse(printed(''))).toEqual({ ...all, secret: { ...all.secret, file: undefined } });
+  expect(parse(printed(''))).toEqual({
+    ...all,
+    secret: { ...all.secret, file: undefined },
+    cluster: { ...all.cluster, tls_allowed_names: undefined },
+  });
 });
 
 test("an observer starts from the text of /config, which has an empty path for a member's values", () => {
@@ -96,7 +100,7 @@ test("an observer starts from the text of /config, which has an empty path for a
   expect(read(`-config.file=${fileOf(yaml)}`).config).toEqual(read('-ring.mode=observer').config);
 });
 
-test('an empty secret file gets its warning, also in a file that was printed', () => {
+test('an empty secret file asks for a secret, also in a file that was printed', () => {
   // biome-ignore lint/suspicious/noTemplateCurlyInString: a variable of the file
   const edited = printed('-secret.file=/path').replace('/path', '"${UNSET}"');
   for (const flags of [
@@ -105,9 +109,47 @@ test('an empty secret file gets its warning, also in a file that was printed', (
     `-config.file=${fileOf(edited)} -config.expand-env`,
     `-config.file=${fileOf(printed('-secret.file='))}`,
   ])
-    expect(read(flags).skipped.warnings).toEqual([
-      expect.stringContaining('-secret.file is empty'),
-    ]);
+    expect(read(flags).knowledge.asksForSecret, flags).toBe(true);
+  expect(read(`-config.file=${fileOf(printed(''))}`).knowledge.asksForSecret).toBe(false);
+});
+
+describe('a file that 0.10.0 printed', () => {
+  const old = (joinWait = 'auto', secretFile = '""') =>
+    fileOf(`memberlist:
+  tls_enabled: true
+values:
+  file_path: ""
+  join_wait: ${joinWait}
+secret:
+  file: ${secretFile}
+cluster:
+  tls_require_client_cert: false
+  tls_allowed_names: []
+`);
+
+  test('opens, and is no consent to clients without certificates', () => {
+    const { config, knowledge, skipped } = read(`-config.file=${old()}`);
+    expect(config.cluster).toEqual(read('').config.cluster);
+    expect(knowledge.asksForSecret).toBe(false);
+    expect(skipped.warnings).toEqual([expect.stringContaining('false counts as auto')]);
+  });
+
+  test('gives way to a flag that admits them', () => {
+    const { config } = read(`-config.file=${old()} -cluster.tls-require-client-cert=false`);
+    expect(config.cluster.tlsRequireClientCert).toBe(false);
+  });
+
+  test('gets a warning for a join wait that somebody chose', () => {
+    expect(read(`-config.file=${old('30s')}`).skipped.warnings).toContainEqual(
+      expect.stringContaining('values.join_wait is ignored'),
+    );
+  });
+
+  test('asks for a secret if an unset variable was put in', () => {
+    // biome-ignore lint/suspicious/noTemplateCurlyInString: a variable of the file
+    const file = old('auto', '"${UNSET}"');
+    expect(read(`-config.file=${file} -config.expand-env`).knowledge.asksForSecret).toBe(true);
+  });
 });
 
 describe('the default "not set"', () => {
@@ -127,7 +169,9 @@ describe('the default "not set"', () => {
       // These need -health-check.url or get a warning, and so change nothing silently.
       if (/^(health-check|secret)\./.test(option.flag)) return;
       const changes = () => {
-        const { overrides, ...after } = setUpOf(read(`${OF_URL} -${option.flag}=${value}`, answer));
+        // Like other flags of a member, they end the observer. They also need the classic lifecycler.
+        const classic = /Classic lifecycler only/.test(option.help) ? '-ring.lifecycler=classic' : '';
+        const { overrides, ...after } = setUpOf(read(`${OF_URL} -${option.flag}=${value} ${classic}`, answer));
         const isJudged = /factor|zone/.test(String(overrides));
         return isJudged || JSON.stringify(after) !== JSON.stringify(before);
       };

@@ -183,13 +183,10 @@ test('with an exclusive admin server, /ready is asked there', async () => {
   expect(cluster.asked).toEqual([`http://${cluster.process('w-1').node.ip}:4042/ready`]);
 });
 
-test('a misspelt parameter of the route is named in the log', async () => {
+test('a misspelt parameter of the route is refused', async () => {
   await using cluster = await running(pyroscope(), many('i', 3));
-  const log = recordingLogger();
-  const app = pagesOf(cluster.observer, cluster.sim, { log });
-  for (const name of ['replicas', 'replica'])
-    await app.inject(`/api/v1/safe-to-restart?target=i-0&${name}=4`);
-  expect(log.lines).toMatchObject([
-    { level: 'warn', fields: { err: 'unknown option "replica", did you mean "replicas"?' } },
-  ]);
+  const ask = (name: string) => cluster.app.inject(`/api/v1/safe-to-restart?target=i-0&${name}=4`);
+  expect((await ask('replicas')).statusCode).not.toBe(400);
+  const answer = await ask('replica');
+  expect([answer.statusCode, answer.json().detail]).toEqual([400, expect.stringContaining('did you mean "replicas"?')]);
 });

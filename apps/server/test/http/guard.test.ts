@@ -1,5 +1,5 @@
 import { fastify } from 'fastify';
-import { expect, test } from 'vitest';
+import { describe, expect, onTestFinished, test } from 'vitest';
 import { type AccessPolicy, guardAccess } from '../../src/http/guard.ts';
 
 async function statusOf(
@@ -56,4 +56,55 @@ test('changes are refused where they are not to be taken, whatever token they ha
   const policy = { token, onlyAt: 'http://127.0.0.1:4041' };
   expect(await statusOf(policy, 'Bearer s3cret:x')).toBe(403);
   expect(await statusOf(policy, undefined, 'GET')).toBe(200);
+});
+
+describe('who gets changes, values and the configuration', () => {
+  const CLOSED = ['/api/v1/kv', '/api/v1/kv-events', '/api/v1/store/x', '/memberlist', '/config'];
+  const OPEN = ['/metrics', '/ready', '/api/v1/members', '/api/v1/owners'];
+
+  function appOf(policy: Partial<AccessPolicy>) {
+    const app = fastify();
+    guardAccess(app, { allowedHosts: [], ...policy });
+    for (const url of [...CLOSED, ...OPEN]) app.get(url, async () => 'done');
+    app.post('/ring', async () => 'done');
+    onTestFinished(() => app.close());
+    return app;
+  }
+  const REQUESTS = [
+    ...[...CLOSED, ...OPEN].map((url) => ({ method: 'GET', url }) as const),
+    { method: 'POST', url: '/ring' } as const,
+  ];
+
+  /** The URLs that are refused with a hint at the token. An injected request has come to no loopback address. */
+  async function refused(policy: Partial<AccessPolicy>, isLocal: boolean, headers = {}) {
+    const app = appOf(policy);
+    const base = isLocal ? await app.listen({ host: '127.0.0.1', port: 0 }) : '';
+    const urls: string[] = [];
+    for (const { method, url } of REQUESTS) {
+      const body = isLocal
+        ? await (await fetch(base + url, { method, headers })).text()
+        : (await app.inject({ method, url, headers })).body;
+      if (body === 'done') continue;
+      expect(body).toContain('-server.admin-token-file');
+      urls.push(url);
+    }
+    return urls;
+  }
+  const ALL = [...CLOSED, '/ring'];
+  const withToken = { authorization: 'Bearer s3cret:x' };
+
+  test.each([
+    ['a request to loopback', {}, true, {}, []],
+    ['one to another address', {}, false, {}, ALL],
+    ['one through a proxy on loopback', {}, true, { forwarded: 'for=10.0.0.9' }, ALL],
+    ['one with X-Forwarded-For', {}, true, { 'x-forwarded-for': '127.0.0.1' }, ALL],
+    ['one with X-Forwarded-Proto', {}, true, { 'x-forwarded-proto': 'https' }, ALL],
+    ['one to the admin listener', { isAdmin: true }, false, {}, []],
+    ['a local one that lacks the token', { token }, true, {}, ['/ring']],
+    ['a remote one that lacks the token', { token }, false, {}, ALL],
+    ['a remote one with the token', { token }, false, withToken, []],
+    ['a proxied one with the token', { token }, true, { ...withToken, forwarded: 'for=x' }, []],
+  ])('%s', async (_what, policy, isLocal, headers, expected) => {
+    expect(await refused(policy, isLocal, headers)).toEqual(expected);
+  });
 });

@@ -19,7 +19,7 @@ test.each([
   ['a console under a foreign name', 'other.example', [], true, VALUES],
   ['a console at localhost', 'localhost:4040', [], true, []],
   ['a console behind a proxy', 'proxy.example', ['-server.allowed-hosts=proxy.example'], true, []],
-  ['another server', 'other.example', [], false, []],
+  ['another server', 'other.example', [], false, VALUES],
 ])('the reads that %s refuses', async (_, host, flags, showsWorkers, expected) => {
   const { config, knowledge } = readConsoleConfig(
     ['127.0.0.1:7946', '-server.http-listen-port=0', ...flags],

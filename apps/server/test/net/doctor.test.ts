@@ -8,21 +8,19 @@ import { openServer, type Server } from '../../src/server.ts';
 
 const signal = new AbortController().signal;
 
-test('a node that joins an HTTP port or a URL logs the cause and the fix', async () => {
+test('a node that joins an HTTP port logs the cause and the fix, and a URL is refused', async () => {
   await using other = await open([]);
-  for (const [entry, cause] of [
-    [`127.0.0.1:${other.httpPort}`, `127.0.0.1:${other.httpPort} is an HTTP port`],
-    [other.url, `${other.url} is a URL`],
-  ] as const) {
-    const log = recordingLogger();
-    await using node = await open([entry], log);
-    await node.start({ signal });
-    const line = await vi.waitFor(() => found(log.lines), { timeout: 15_000 });
-    expect(line).toMatchObject({
-      level: 'warn',
-      fields: { cause: expect.stringContaining(cause), fix: expect.stringContaining('7946') },
-    });
-  }
+  const [entry, log] = [`127.0.0.1:${other.httpPort}`, recordingLogger()];
+  await using node = await open([entry], log);
+  await node.start({ signal });
+  expect(await vi.waitFor(() => found(log.lines), { timeout: 15_000 })).toMatchObject({
+    level: 'warn',
+    fields: {
+      cause: expect.stringContaining(`${entry} is an HTTP port`),
+      fix: expect.stringContaining('7946'),
+    },
+  });
+  await expect(open([other.url])).rejects.toThrow(/it is a URL.*7946/);
 });
 
 async function open(joinMembers: readonly string[], log = recordingLogger()): Promise<Server> {
@@ -50,6 +48,6 @@ test.each(['runs', 'is stopped'])('localhost is the node itself while it %s', as
     state === 'runs' ? await openServer({ config, log: recordingLogger() }) : undefined;
   await node?.start({ signal });
   using write = vi.spyOn(process.stdout, 'write').mockReturnValue(true);
-  await runDoctor({ entries, config, json: true, hasProduct: false });
+  await runDoctor({ entries, config, json: true, knowledge: {} });
   expect(JSON.parse(write.mock.lastCall[0]).problem?.type).toBe('itself');
 });

@@ -21,7 +21,7 @@ async function open(given: PartialConfig<ServerConfig> = {}, morePorts = 0): Pro
       bindPort: 0,
       ...given.memberlist,
     },
-    ring: { instanceId: 'a', minReadyDurationMs: 0, ...given.ring },
+    ring: { instanceId: 'a', ...given.ring },
   });
   return await openServer({ config, log: silentLogger, morePorts });
 }

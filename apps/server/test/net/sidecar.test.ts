@@ -1,5 +1,8 @@
 import { once } from 'node:events';
+import { mkdtempSync } from 'node:fs';
 import { createServer } from 'node:http';
+import { tmpdir } from 'node:os';
+import { join as joinPath } from 'node:path';
 import { resolveConfig } from '@ml/config';
 import { jsonLww } from '@ml/kv';
 import { joinKv } from '@ml/kv/node';
@@ -34,6 +37,7 @@ test('a program reads the values with jsonLww, and a watcher sees what it change
   const config = resolveConfig(serverSection, {
     server: { httpListenAddress: '127.0.0.1', httpListenPort: 0 },
     memberlist: { bindAddresses: ['127.0.0.1'], bindPort: 0 },
+    values: { filePath: joinPath(mkdtempSync(joinPath(tmpdir(), 'ml-')), 'values') },
   });
   await using server = await openServer({ config, log: silentLogger });
   await server.start({ signal: new AbortController().signal });

@@ -16,10 +16,9 @@ const file = (name: string) => fileURLToPath(new URL(name, certificates));
 /** Every metric that a node of this build can show, from nodes that really run, on loopback. */
 export async function metricCatalog(): Promise<readonly CatalogEntry[]> {
   const metrics = catalog(noMetrics);
-  const ring = { minReadyDurationMs: 0 };
   for (const config of [
-    configOf({ ring: { ...ring, lifecycler: 'classic' } }),
-    configOf({ ring: { ...ring, lifecycler: 'basic' } }),
+    configOf({ ring: { lifecycler: 'classic', minReadyDurationMs: 0 } }),
+    configOf({ ring: { lifecycler: 'basic' } }),
   ]) {
     const runtime = nodeRuntime();
     const transport = await createTcpTransport({

@@ -42,11 +42,19 @@ describe('binding', () => {
     expect(member.packets[0]?.from).toMatchObject(sender.transport.advertised);
   });
 
+  test('to one address that is given twice listens once', async () => {
+    await using member = await loopbackMember({ bindAddresses: ['127.0.0.1', '127.0.0.1'] });
+    member.transport.sendPacket(member.transport.advertised, Uint8Array.of(1));
+    await until(() => member.packets.length === 1);
+    expect([...(member.packets[0]?.bytes ?? [])]).toEqual([1]);
+  });
+
   // T-14
   test.skipIf(!hasIpv6)('to 0.0.0.0 accepts IPv4 and IPv6', async () => {
     const { port } = await freePort();
     await using member = await loopbackMember({
       bindAddresses: ['0.0.0.0'],
+      secret: 'plaintext',
       bindPort: port,
       advertiseAddress: '127.0.0.1',
     });
@@ -68,7 +76,7 @@ describe('binding', () => {
   });
 
   test('to a host name with a port fails', async () => {
-    const options = { ...loopback, bindAddresses: ['localhost:1'] };
+    const options = { ...loopback, bindAddresses: ['localhost:1'], secret: 'plaintext' };
     const opening = createTcpTransport({ ...options, runtime });
     await expect(opening).rejects.toThrow(BindError);
     await expect(opening).rejects.toThrow(/"localhost:1".*bind-addr/);
@@ -83,7 +91,7 @@ describe('binding', () => {
   });
 
   test('to an address of another machine fails and says so', async () => {
-    const options = { ...loopback, bindAddresses: ['192.0.2.1'] };
+    const options = { ...loopback, bindAddresses: ['192.0.2.1'], secret: 'plaintext' };
     await expect(createTcpTransport({ ...options, runtime })).rejects.toThrow(
       /does not have that address/,
     );
@@ -109,7 +117,7 @@ describe('binding', () => {
   });
 
   test('without a private address fails and asks for an advertise address', async () => {
-    const options = { ...loopback, bindAddresses: [] };
+    const options = { ...loopback, bindAddresses: [], secret: 'plaintext' };
     const opening = createTcpTransport({ ...options, runtime, interfaces: [] });
     await expect(opening).rejects.toThrow(/advertise-addr/);
   });

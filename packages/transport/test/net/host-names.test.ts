@@ -55,6 +55,6 @@ test.each(['10.0.1', '010.0.0.1', '0x7f000001', 'http://a.test', 'a.test:99999',
   'advertise %j is no address, and listen() says so',
   async (advertise) => {
     expect(listenFault({ advertise })).toContain('use an IP or a host name');
-    expect((await open({ advertise })).log).toContain('advertise is');
+    await expect(open({ advertise })).rejects.toThrow('advertise is');
   },
 );

@@ -23,17 +23,16 @@ test.each(['dskit', 'hashicorp'] as const)(
   },
 );
 
-test('IPv6 can be in brackets, a number can be text, and one address needs no list', async () => {
+test('IPv6 can be in brackets, one address needs no list, and a number cannot be text', async () => {
   expect(listenFault({ host: '[::1]', advertise: '[::1]' })).toBeUndefined();
   expect(formatAddress({ host: '[::1]', port: 1 })).toBe('[::1]:1');
   expect(isLoopback('127.0.0.1')).toBe(true);
   await using transport = await createTcpTransport({
     runtime,
     bindAddresses: '127.0.0.1',
-    bindPort: '0',
+    bindPort: 0,
     advertiseAddress: '[::1]',
-    advertisePort: '7946',
-    packetDialTimeoutMs: '5s',
   });
   expect(transport.advertised).toEqual({ host: '::1', port: 7946 });
+  await expect(createTcpTransport({ runtime, bindPort: '0' })).rejects.toThrow(/bindPort is the string/);
 });

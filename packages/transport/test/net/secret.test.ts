@@ -9,7 +9,7 @@ import { createTcpTransport, listenFault } from '../../src/node.ts';
 import { deriveIdentity } from '../../src/tcp/node-secret-certificate.ts';
 import { type LoopbackMember, loopbackMember } from '../helpers/loopback-member.ts';
 import { loopback, withTls } from '../helpers/options.ts';
-import { until } from '../helpers/real.ts';
+import { freePort, until } from '../helpers/real.ts';
 
 const OLD = '6f1d0c7be2a94c58a3b07d91e45f28c6';
 const NEXT = 'b83e5a19c7d2406f9e1b4c8a70d3f562';
@@ -97,7 +97,6 @@ test('a TCP health check is closed at once, without a warning', async () => {
 test.each([
   ['', 'secret is empty'],
   [[], 'secret holds no secret'],
-  ['plaintext', 'secret holds no secret'],
   ['tulip7', 'secret is shorter than 32 characters'],
   [`${OLD},`, 'secret 2 of 2 is empty'],
   [[OLD, 'tulip7'], 'secret 2 of 2 is shorter than 32 characters'],
@@ -119,10 +118,10 @@ test('a secret does not go with TLS files', async () => {
 });
 
 test.each([
-  ['on all addresses, open', { bindAddresses: [] }, [/anybody who reaches the gossip port/]],
+  ['on all addresses, open', { bindAddresses: [], secret: 'plaintext' }, [/anybody who reaches the gossip port/]],
   ['on all addresses, with a secret', { bindAddresses: [], secret: OLD }, []],
   ['on loopback, open', {}, []],
-  ['that still accepts plaintext', { secret: [OLD, 'plaintext'] }, [/still open/]],
+  ['that still accepts plaintext', { bindAddresses: [], secret: [OLD, 'plaintext'] }, [/anybody/]],
   ['with only an advertise port', { advertiseAddress: '', advertisePort: 80 }, [/has no effect/]],
 ])('the warnings of a member %s', async (_what, options, warnings) => {
   const log = recordingLogger();
@@ -136,6 +135,34 @@ test.each([
     warnings.map((warning) => expect.stringMatching(warning)),
   );
 });
+
+test.each([
+  ['no secret', {}],
+  ['a secret from an unset variable', { secret: undefined }],
+  ['a second address beside loopback', { bindAddresses: ['127.0.0.1', '0.0.0.0'] }],
+  ['TLS without a CA', { ...withTls('member', { tlsCaPath: '' }), bindAddresses: [] }],
+  ['TLS without verification', { ...withTls('member', { tlsInsecureSkipVerify: true }), bindAddresses: [] }],
+])('a member with %s does not start, and names three remedies', async (_what, options) => {
+  const error = await loopbackMember({ bindAddresses: [], ...options }).catch((thrown) => thrown);
+  expect(error.code).toBe('ML_TRANSPORT_OPEN');
+  expect(error.message.split('\n').slice(1)).toEqual([
+    expect.stringContaining('127.0.0.1'),
+    expect.stringMatching(/openssl rand|clientAuth/),
+    expect.stringContaining('plaintext'),
+  ]);
+});
+
+test('a member with a CA starts on all addresses, and admits only certificates of that CA', async () => {
+  await using member = await loopbackMember({ ...withTls('member'), bindAddresses: [], advertiseAddress: '127.0.0.1', ...(await ownPort()) });
+  await using friend = await loopbackMember(withTls('member'));
+  await using stranger = await loopbackMember(withTls('stranger'));
+  expect([await reaches(friend, member), await reaches(stranger, member)]).toEqual([true, false]);
+});
+
+async function ownPort() {
+  const { port } = await freePort();
+  return { bindPort: port, advertisePort: port };
+}
 
 test('a comment that two secret files share lets nobody in', async () => {
   const comment = '# Gossip secret. The first line is the one in use.';

@@ -34,11 +34,11 @@ test.each(LAYOUTS)('works, or names the cause: %s', async (name, layout) => {
 test.each([
   ['member.test', true, /^$/],
   ['other.test, member.test.', true, /^$/],
-  [[undefined, 'a\0b', 'fe80::1%eth0', '[::1]'], true, /^$/],
+  [['a\0b', 'fe80::1%eth0', '[::1]'], true, /^$/],
   ['other.test', false, /none of that is in/],
   [[''], false, /none of that is in/],
-  [[undefined], false, /holds no name/],
-  [/member/, false, /holds no name/],
+  [[undefined], false, /is no name/],
+  [/member/, false, /is no name/],
 ])('allowed names given as %j admit a member: %s', async (tlsAllowedNames, works, said) => {
   const root = authority('root');
   using files = saved(filesOf([leaf(root)], [root]));

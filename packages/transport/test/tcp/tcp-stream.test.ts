@@ -9,7 +9,12 @@ async function accept(member: MemoryMember) {
   return { peer, stream: member.streams.at(-1) };
 }
 
-test.each([Number.NaN, undefined, Infinity, -Infinity, -5000])(
+test.each([Number.NaN, undefined, '5'])('hold(%j) is refused', async (bytes) => {
+  const { stream } = await accept(await memoryMember());
+  expect(() => stream.hold(bytes)).toThrow('pass a count of bytes');
+});
+
+test.each([Infinity, -Infinity, -5000])(
   'after hold(%s), another stream is still cut at the limit and says why',
   async (bytes) => {
     const member = await memoryMember({ maxBufferedBytes: 1000 });

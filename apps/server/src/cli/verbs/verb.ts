@@ -61,7 +61,7 @@ const commonOptions = {
   'token-file': {
     type: 'string',
     value: '<path>',
-    help: 'The file of -server.admin-token-file, for changes and values.',
+    help: 'The file of -server.admin-token-file.',
   },
   help: { type: 'boolean', help: 'Print this.' },
 } as const satisfies Readonly<Record<string, VerbOption>>;
