@@ -84,8 +84,8 @@ These are served at \`/metrics\`, beside prom-client's default \`process_*\` and
 dskit's names, types and labels. The prefix \`pyroscope_\` is \`-metrics.namespace\`; metrics that start with
 \`memberlist_\` or \`ml_\` never carry it.
 
-Some need a setting. \`pyroscope_ring_member_*\` need \`-ring.lifecycler=basic\`, and \`pyroscope_member_consul_heartbeats_total\` the
-default, \`classic\`. An observer has neither, nor \`pyroscope_lifecycler_read_only\`. The metrics of TLS, zone-aware routing and the
+Some need a setting. \`pyroscope_ring_member_*\` need the default lifecycler, and \`pyroscope_member_consul_heartbeats_total\` needs
+\`-ring.lifecycler=classic\`. An observer has neither, nor \`pyroscope_lifecycler_read_only\`. The metrics of TLS, zone-aware routing and the
 propagation tracker exist only when these are on.
 
 ${metricTable(ofServer)}

@@ -37,6 +37,8 @@ const [
   start = '',
   firstServer = '',
   secondServer = '',
+  writeValue = '',
+  readValue = '',
   listMembers = '',
   scrape = '',
   advise = '',
@@ -133,6 +135,11 @@ describe.concurrent('as written', { timeout: 900_000 }, () => {
     for (const command of commands) await terminals.start(command);
     await soon('two members', terminals, async () =>
       expect((await terminals.run(listMembers)).match(/ alive /g)).toHaveLength(2),
+    );
+    const value = '{"key":"flags/dark-mode","value":{"percent":10}}';
+    expect(await terminals.run(writeValue)).toContain(value);
+    await soon('the value', terminals, async () =>
+      expect(await terminals.run(readValue)).toContain(value),
     );
     await soon('a heartbeat', terminals, async () =>
       expect(await terminals.run(scrape)).toMatch(/state="ACTIVE".* [1-9]\d{9}$/m),

@@ -34,11 +34,13 @@ const SEEDS = `
 import { joinKv } from '@ml/kv/node';
 const tls = { certPath: 'tls/member.pem', keyPath: 'tls/member-key.pem', caPath: 'tls/ca.pem', serverName: 'member.test' };
 const onEvent = ({ type, member }) => console.log(type, member?.name, member?.address.host + ':' + member?.address.port);
-for (const options of [{ host: '10.0.0.1' }, { host: '10.0.0.9', tls }]) {
+for (const options of [{ host: '10.0.0.1', secret: process.env.CLUSTER_SECRET }, { host: '10.0.0.9', tls }]) {
   const { memberlist } = await joinKv({ port: 7946, log: false, ...options });
   (async () => { for await (const event of memberlist.events()) onEvent(event); })();
 }
 console.log('listening');`;
+
+const SECRET = '6f1d0c7be2a94c58a3b07d91e45f28c6';
 
 const cleanup = new Cleanup();
 let namespace: Namespace;
@@ -46,7 +48,9 @@ let folder: string;
 let seeds: ManagedProcess;
 
 function start(name: string, args: readonly string[]): Promise<ManagedProcess> {
-  return ManagedProcess.start({ name, command: execPath, args, namespace, cwd: folder });
+  const hasTls = args.includes('-memberlist.tls-enabled');
+  const env = hasTls ? {} : { CLUSTER_SECRET: SECRET, ML_CLUSTER_SECRET: SECRET };
+  return ManagedProcess.start({ name, command: execPath, args, env, namespace, cwd: folder });
 }
 
 /** The records that the guide names. Those of the Service are derived from its manifest, as Kubernetes does. */

@@ -65,7 +65,7 @@ export async function routesPage(): Promise<string> {
   ]);
   return `# HTTP routes
 
-\`ml-server\` serves these on port 4040. By default anybody can make changes: [restrict them](security.md#the-pages-of-ml-server).
+\`ml-server\` serves these on port 4040. Changes, values and \`/config\` need [a local request or the admin token](security.md#the-pages-of-ml-server).
 
 ## API
 

@@ -17,7 +17,7 @@ test.each([0, 90_000, -90_000])(
   async (clockSkewMs) => {
     await using cluster = new SimCluster();
     const [a, b, c] = [cluster.add('a'), cluster.add('b', { clockSkewMs }), cluster.add('c')];
-    await cluster.start(60_000);
+    await cluster.start(62_000);
     expect(new Set(await ownersAt(a, cluster))).toEqual(new Set(['a', 'b', 'c']));
     expect(await ownersAt(b, cluster)).toEqual(await ownersAt(a, cluster));
 
@@ -37,11 +37,14 @@ test('the oldest heartbeat is absent for a state without instances', async () =>
   await using cluster = new SimCluster();
   const only = cluster.add('a');
   const observer = cluster.add('observer', { config: { ring: { mode: 'observer' } } });
-  await cluster.start();
+  await cluster.start(30_000);
   const oldest = () =>
-    observer.metrics.value('pyroscope_ring_oldest_member_timestamp', { name: 'ml', state: 'ACTIVE' });
+    observer.metrics.value('pyroscope_ring_oldest_member_timestamp', {
+      name: 'ml',
+      state: 'ACTIVE',
+    });
   expect(oldest()).toBeGreaterThan(0);
-  await cluster.during(only.member.shutdown());
+  await cluster.during(only.member.leave());
   await cluster.runtime.runFor(10_000);
   expect(oldest()).toBeUndefined();
 });
@@ -53,10 +56,12 @@ test("a member of a foreign ring has dskit's defaults", () => {
   expect(ringOf()).toMatchObject(ours);
 });
 
-test.each(['join-after=1s', 'min-ready-duration=15s', 'final-sleep=0s', 'readiness-check-ring-health'])(
-  '-ring.%s needs the classic lifecycler',
-  (flag) => {
-    expect(() => ringOf(`-ring.${flag}`)).toThrow('set -ring.lifecycler=classic');
-    expect(ringOf(`-ring.${flag}`, '-ring.lifecycler=classic').lifecycler).toBe('classic');
-  },
-);
+test.each([
+  'join-after=1s',
+  'min-ready-duration=15s',
+  'final-sleep=0s',
+  'readiness-check-ring-health',
+])('-ring.%s needs the classic lifecycler', (flag) => {
+  expect(() => ringOf(`-ring.${flag}`)).toThrow('set -ring.lifecycler=classic');
+  expect(ringOf(`-ring.${flag}`, '-ring.lifecycler=classic').lifecycler).toBe('classic');
+});

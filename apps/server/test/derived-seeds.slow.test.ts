@@ -31,7 +31,11 @@ function installations() {
       ...hosts.map(() => pyroscope()),
     );
     const observer = sim.add('observer', {
-      config: { ring: config.ring, cluster: config.cluster, memberlist: { joinMembers: config.memberlist.joinMembers } },
+      config: {
+        ring: config.ring,
+        cluster: config.cluster,
+        memberlist: { joinMembers: config.memberlist.joinMembers },
+      },
       hasDerivedSeeds: knowledge.hasDerivedSeeds,
       knowledge,
     });

@@ -22,7 +22,9 @@ async function addProduct(cluster: SimCluster, name: string): Promise<SimMember>
 async function register(cluster: SimCluster, { kv }: SimMember, id: string, port: number) {
   const heartbeatUnixS = Math.floor(kv.runtime.clock.unixMs() / 1000);
   const entry = InstanceDesc.of({ id, addr: `10.0.9.9:${port}`, heartbeatUnixS });
-  await cluster.during(kv.client(ringCodec).cas(KEY, (desc = RingDesc.empty) => desc.set(entry)));
+  await cluster.during(
+    kv.ungatedClient(ringCodec).cas(KEY, (desc = RingDesc.empty) => desc.set(entry)),
+  );
 }
 
 async function start(cluster: SimCluster, ...members: readonly SimMember[]): Promise<void> {
@@ -81,14 +83,16 @@ describe('ml-servers in a ring with the key of a Grafana product', () => {
     });
   });
 
-  test("stay out if only an observer remembers a product's instance", async () => {
+  test("leave when an observer relays the entry of a product's instance that is gone", async () => {
     await using cluster = new SimCluster();
     const observer = cluster.add('observer', { config: { ring: { mode: 'observer' } } });
     await start(cluster, observer);
     await register(cluster, observer, 'node-0', 9095);
-    await expect(start(cluster, add(cluster, 'a'))).rejects.toMatchObject({
-      code: 'ML_RING_FOREIGN',
-    });
+    // An observer's full state has no ring, so the entry arrives by gossip, after the join.
+    const a = add(cluster, 'a');
+    await start(cluster, a);
+    expect(idsAt(a)).toEqual(['node-0']);
+    expect(await a.readiness()).toContain('-ring.join-foreign');
   });
 
   test('all leave when a product registers', async () => {

@@ -18,6 +18,17 @@ test('a flapping service stays out until it has passed several times in a row', 
   expect([node.desc.size, metric('ml_health_check_in_ring')]).toEqual([1, 1]);
 });
 
+test('a sidecar starts while its service and its seeds are down', async () => {
+  await using cluster = new SimCluster();
+  const node = cluster.add('web', {
+    config: { memberlist: { joinMembers: ['10.0.0.9'] }, healthCheck: { url: 'tcp://web:80' } },
+  });
+  const address = { host: node.ip, port: 80 };
+  await cluster.during(node.member.start({ address, probe: async () => 'ECONNREFUSED' }));
+  await cluster.runtime.runFor(90_000);
+  expect(node.metrics.value('ml_health_checks_total', { result: 'fail' })).toBeGreaterThan(80);
+});
+
 describe.each([
   { lifecycler: 'classic', unregisterOnShutdown: true },
   { lifecycler: 'classic', unregisterOnShutdown: false },

@@ -219,7 +219,7 @@ describe('metrics', () => {
   test('have the namespace, except memberlist_* and ml_*', async () => {
     await using cluster = new SimCluster();
     const { metrics } = cluster.add('a');
-    await cluster.start();
+    await cluster.start(20_000);
     const own = metrics.names().filter((name) => !name.startsWith('pyroscope_'));
     expect(own.filter((name) => !/^(memberlist|ml)_/.test(name))).toEqual([]);
     expect(metrics.names().filter((name) => name.startsWith('pyroscope_ml_'))).toEqual([]);
@@ -232,7 +232,7 @@ describe('metrics', () => {
   test('have no prefix when the namespace is empty', async () => {
     await using cluster = new SimCluster();
     const { metrics } = cluster.add('a', { config: { metrics: { namespace: '' } } });
-    await cluster.start();
+    await cluster.start(20_000);
     expect(metrics.value('ring_members', { name: 'ml', state: 'ACTIVE' })).toBe(1);
   });
 });

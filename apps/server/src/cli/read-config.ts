@@ -121,7 +121,9 @@ export function readConfig(
   const otherFile = given.texts.at(-1)?.text;
   const canBeShared = file !== undefined && ignoreUnknownKeys;
   const shared = canBeShared ? ((otherFile ? undefined : named) ?? productIn(file)) : undefined;
-  const { yaml, warnings: outdated } = withoutJoinWait(shared ? expand(shared, file ?? '') : (file ?? ''));
+  const { yaml, warnings: outdated } = withoutJoinWait(
+    shared ? expand(shared, file ?? '') : (file ?? ''),
+  );
   const unknownKeys: ConfigFault[] = [];
   const load = (argv: ParsedFlags, onIgnoredKey: (error: ConfigFault) => void = () => {}) =>
     withHints(() =>
@@ -231,7 +233,9 @@ export function readConfig(
     knowledge: {
       explicit: new Set(ringOptions),
       product,
-      asksForSecret: flags.texts.has('secret.file') || (explicit.includes('secret.file') && !hasPrintedSecretFile(tree)),
+      asksForSecret:
+        flags.texts.has('secret.file') ||
+        (explicit.includes('secret.file') && !hasPrintedSecretFile(tree)),
       observesByDefault: observes && !isAskedFor,
       followsData: (observes || config.ring.mode === 'observer') && !namesRing(config, ringOptions),
       isOnKubernetes,

@@ -32,7 +32,7 @@ export async function rehearseStart(config: ServerConfig, gossipAddress: Address
   const text = await readFile(path, 'utf8').catch((error: unknown) => {
     if (errorCode(error) !== 'ENOENT') throw error;
   });
-  if (text !== undefined) decodeValuesFile(text, path);
+  if (text !== undefined) decodeValuesFile(text, path, config.memberlist.label);
   await checkWritable(dirname(path));
 }
 

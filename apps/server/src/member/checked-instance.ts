@@ -17,6 +17,7 @@ export interface CheckedInstanceOptions {
   readonly metrics?: Registerer;
   readonly identity: InstanceIdentity;
   readonly key: string;
+  /** Must not wait for the join, which would hold up the checks. */
   readonly client: KvClient<RingDesc>;
   readonly tokensStore: TokensStore | undefined;
   /** Registers the instance. */

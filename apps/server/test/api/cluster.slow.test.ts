@@ -7,7 +7,7 @@ import { instancesSchema, membersSchema } from '../../src/contract/schema/instan
 import { SimCluster } from '../support/cluster.ts';
 import { pagesOf } from '../support/pages.ts';
 
-/** Six instances in three zones, three replicas of each key. */
+/** Six instances in three zones, three replicas of each key, of which a majority is needed. */
 async function withZones(
   use: (ask: <T>(path: string) => Promise<T>, cluster: SimCluster) => Promise<void>,
 ): Promise<void> {
@@ -16,8 +16,9 @@ async function withZones(
     const ring = {
       instanceAvailabilityZone: `zone-${name[0]}`,
       zoneAwarenessEnabled: true,
-      replicationFactor: 3,
-    };
+      lifecycler: 'classic',
+      heartbeatTimeoutMs: 60_000,
+    } as const;
     cluster.add(name, { config: { ring, memberlist: { randomizeNodeName: name === 'b-1' } } });
   }
   const [first] = await cluster.start(30_000);
@@ -126,7 +127,7 @@ describe('the verdict', () => {
     cluster.add('c', { config: { ring: { heartbeatTimeoutMs: 120_000 } } });
     await cluster.start();
     const view: ClusterView = (await pagesOf(first, cluster).inject('/api/v1/cluster')).json();
-    const detail = '-ring.heartbeat-timeout is 120s at c instead of 60s.';
+    const detail = '-ring.heartbeat-timeout is 120s at c instead of 20s.';
     expect(view).toMatchObject({ healthy: 3, issues: [{ kind: 'drift', ids: ['c'], detail }] });
   });
 

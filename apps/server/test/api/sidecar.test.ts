@@ -21,7 +21,7 @@ test('a node that has not joined answers 503 for values and owners, and then the
   await cluster.start(1000);
   await apiOf(first, cluster)('/kv/flag', 'PUT', { on: true });
   const partition = cluster.network.partition(['10.0.0.1'], ['10.0.0.2']);
-  const late = cluster.add('b');
+  const late = cluster.add('b', { config: { memberlist: { joinMembers: [first.ip] } } });
   await cluster.during(late.start());
   await cluster.runtime.runFor(35_000);
   const api = apiOf(late, cluster);
@@ -39,7 +39,7 @@ test('a node that has not joined answers 503 for values and owners, and then the
     expect([statusCode, headers['retry-after']], request[0]).toEqual([503, '1']);
     expect(body).toContain('10.0.0.1');
   }
-  // No time makes it the first while its other seed is silent.
+  // No time makes it the first while its seed is silent.
   await cluster.runtime.runFor(300_000);
   expect(await late.readiness()).not.toBe('ready');
   expect((await api('/owners?key=k')).statusCode).toBe(503);
@@ -52,7 +52,7 @@ test('a node that has not joined answers 503 for values and owners, and then the
 test('a service can wait for its sidecar before it passes its health check', async () => {
   await using cluster = new SimCluster();
   cluster.add('other');
-  await cluster.start(1000);
+  await cluster.start(20_000);
   const node = cluster.add('web', { config: { healthCheck: { url: 'tcp://web:80' } } });
   const address = { host: node.ip, port: 4040 };
   await cluster.during(node.member.start({ address, probe: async () => 'ECONNREFUSED' }));

@@ -71,13 +71,18 @@ test('names the worker that runs each key, and leads with what fails', async () 
   });
 });
 
-test.each([undefined, {}])('shows a worker that drains after leaving (handover: %j)', async (handover) => {
-  const { ask, workers } = await fleet(({ ring }) => ring.runPerKey(KEYS, forever, { handover }));
-  await ask();
-  const { length } = workers[0].tasks.owned;
-  void workers[0].ring.leave();
-  expect(tasksHeadline(await ask())).toBe(`${24 + length} tasks on 3 workers, ${length} waiting, ${length} stopping`);
-});
+test.each([undefined, {}])(
+  'shows a worker that drains after leaving (handover: %j)',
+  async (handover) => {
+    const { ask, workers } = await fleet(({ ring }) => ring.runPerKey(KEYS, forever, { handover }));
+    await ask();
+    const { length } = workers[0].tasks.owned;
+    void workers[0].ring.leave();
+    expect(tasksHeadline(await ask())).toBe(
+      `${24 + length} tasks on 3 workers, ${length} waiting, ${length} stopping`,
+    );
+  },
+);
 
 test('two calls with the same keys are no duplicates, and keys that nobody runs are counted', async () => {
   const { ask } = await fleet(({ name, ring }) => {
@@ -90,6 +95,8 @@ test('a silent worker is unknown, and so is a ring of them', async () => {
   const { ask, command, network, workers } = await fleet(({ ring }) =>
     ring.runPerKey(KEYS, forever, { balance: true }),
   );
+  // Until they have handed over, the others would wait for the silent one.
+  await ask();
   network.pause(workers[0].ip);
   expect(await command()).toEqual({
     code: 4,

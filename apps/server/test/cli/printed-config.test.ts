@@ -159,7 +159,7 @@ describe('the default "not set"', () => {
     '9s',
     `9s, left_ingesters_timeout: 9m, cluster_label_verification_disabled: true, ${TLS}`,
   );
-  const defaults = parse(printed(''));
+  const defaults = parse(renderYaml(serverSection, read('').config));
   const { overrides: _none, ...before } = setUpOf(read(OF_URL, answer));
 
   test.each(describeOptions(serverSection).filter(({ yamlPath }) => yamlPath))(
@@ -170,8 +170,12 @@ describe('the default "not set"', () => {
       if (/^(health-check|secret)\./.test(option.flag)) return;
       const changes = () => {
         // Like other flags of a member, they end the observer. They also need the classic lifecycler.
-        const classic = /Classic lifecycler only/.test(option.help) ? '-ring.lifecycler=classic' : '';
-        const { overrides, ...after } = setUpOf(read(`${OF_URL} -${option.flag}=${value} ${classic}`, answer));
+        const classic = /Classic lifecycler only/.test(option.help)
+          ? '-ring.lifecycler=classic'
+          : '';
+        const { overrides, ...after } = setUpOf(
+          read(`${OF_URL} -${option.flag}=${value} ${classic}`, answer),
+        );
         const isJudged = /factor|zone/.test(String(overrides));
         return isJudged || JSON.stringify(after) !== JSON.stringify(before);
       };

@@ -1,6 +1,4 @@
-import { recordingLogger } from '@ml/runtime';
 import { describe, expect, test } from 'vitest';
-import { pagesOf } from '../support/pages.ts';
 import {
   DISTRIBUTORS,
   many,
@@ -188,5 +186,8 @@ test('a misspelt parameter of the route is refused', async () => {
   const ask = (name: string) => cluster.app.inject(`/api/v1/safe-to-restart?target=i-0&${name}=4`);
   expect((await ask('replicas')).statusCode).not.toBe(400);
   const answer = await ask('replica');
-  expect([answer.statusCode, answer.json().detail]).toEqual([400, expect.stringContaining('did you mean "replicas"?')]);
+  expect([answer.statusCode, answer.json().detail]).toEqual([
+    400,
+    expect.stringContaining('did you mean "replicas"?'),
+  ]);
 });

@@ -115,6 +115,12 @@ function unlabelled({ network, runtime }: SimCluster): void {
 /** A mistake, the type of the cause, and words that the answer must have. */
 const mistakes: readonly (readonly [name: string, type: string, words: RegExp, Mistake])[] = [
   ['a URL as address', 'url', /without http/, { entries: ['http://10.0.0.1:4040'] }],
+  [
+    'another label at most seeds, behind one that is down',
+    'label',
+    /label/,
+    { entries: ['10.0.0.7:7946', '10.0.0.1:7946', '10.0.0.2:7946'], label: 'staging' },
+  ],
   ['a port that is none', 'address', /99999/, { entries: ['10.0.0.1:99999'] }],
   ['a name that does not exist', 'dns', /nowhere\.test/, { entries: ['nowhere.test:7946'] }],
   ['an SRV name that does not exist', 'dns', /nowhere\.test/, { entries: ['dnssrv+nowhere.test'] }],

@@ -82,7 +82,7 @@ test.each([
   expect(await doctorOf(seed, [LOOPBACK])).toMatchObject({ code: 0 });
   expect(await doctorOf(seed, flags)).toEqual({
     code: 1,
-    text: expect.stringContaining('Cause: this node would not start'),
+    text: expect.stringContaining('WRONG  this node would not start'),
   });
   await expect(start(...flags)).rejects.toThrow();
 });

@@ -96,7 +96,11 @@ export class SimCluster implements AsyncDisposable {
         joinMembers: ['dnssrv+members.test'],
         ...given.memberlist,
       },
-      ring: { instanceId: name, ...(given.ring?.lifecycler === 'classic' && { minReadyDurationMs: 1000 }), ...given.ring },
+      ring: {
+        instanceId: name,
+        ...(given.ring?.lifecycler === 'classic' && { minReadyDurationMs: 1000 }),
+        ...given.ring,
+      },
     });
     const metrics = memoryMetrics();
     const runtime = this.runtime.node(name, { clockSkewMs });

@@ -3,9 +3,17 @@ import { valuesCodec } from './codec.ts';
 import { parseValuesFile } from './file-format.ts';
 import { checkRoom, checkValueKey, jsonOfValue } from './limits.ts';
 
-/** The keys and values in the text of a values file, of any cluster. `path` names it in errors. @throws {ValuesFileError} */
-export function decodeValuesFile(text: string, path: string): ReadonlyMap<string, unknown> {
-  return new Map(parseValuesFile(text, { path, codec: valuesCodec }).values.entries());
+/**
+ * The keys and values in the text of a values file. `path` names it in errors.
+ * @param label of the cluster that the file must belong to. Default: any.
+ * @throws {ValuesFileError}
+ */
+export function decodeValuesFile(
+  text: string,
+  path: string,
+  label?: string,
+): ReadonlyMap<string, unknown> {
+  return new Map(parseValuesFile(text, { path, label, codec: valuesCodec }).values.entries());
 }
 
 /**

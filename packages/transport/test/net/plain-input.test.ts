@@ -34,5 +34,7 @@ test('IPv6 can be in brackets, one address needs no list, and a number cannot be
     advertiseAddress: '[::1]',
   });
   expect(transport.advertised).toEqual({ host: '::1', port: 7946 });
-  await expect(createTcpTransport({ runtime, bindPort: '0' })).rejects.toThrow(/bindPort is the string/);
+  await expect(createTcpTransport({ runtime, bindPort: '0' })).rejects.toThrow(
+    /bindPort is the string/,
+  );
 });

@@ -274,7 +274,11 @@ describe('TLS files', () => {
     const { install, options, key } = changingFiles('member');
     const log = recordingLogger();
     const virtual = new VirtualRuntime({ seed: 1, log });
-    await using member = await loopbackMember({ ...options, requireClientCertificate: false, runtime: virtual satisfies Runtime });
+    await using member = await loopbackMember({
+      ...options,
+      requireClientCertificate: false,
+      runtime: virtual satisfies Runtime,
+    });
     const before = await serialOf(member);
     install('renewed');
     await virtual.runFor(10_000);
