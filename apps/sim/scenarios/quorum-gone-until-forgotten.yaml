@@ -7,6 +7,7 @@ nodes: 5
 duration: 5m
 config:
   ring:
+    lifecycler: classic
     num_tokens: 64
     replication_factor: 3
     heartbeat_timeout: 30s

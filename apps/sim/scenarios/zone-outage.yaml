@@ -15,6 +15,7 @@ network:
     - { from: b, to: c, latency: 2ms }
 config:
   ring:
+    lifecycler: classic
     num_tokens: 64
     replication_factor: 3
     zone_awareness_enabled: true

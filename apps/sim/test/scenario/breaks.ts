@@ -10,6 +10,8 @@ export interface Break {
 }
 
 const NO_REJOIN = 'cluster.rejoin_interval=0s';
+/** The ring then trusts the clocks. */
+const AS_DSKIT = 'ring.join_foreign=true';
 const HASTY = 'gossip.suspicion_mult=1';
 
 /** One way to break each scenario that is cheap to run. */
@@ -22,12 +24,12 @@ export const BREAKS: readonly Break[] = [
   { scenario: 'churn', set: ['ring.lifecycler=classic'], fails: 'unhealthy instances == 0' },
   {
     scenario: 'clocks-apart',
-    set: ['ring.heartbeat_timeout=15s'],
+    set: [AS_DSKIT, 'ring.heartbeat_timeout=15s'],
     fails: 'unhealthy instances == 0 after 30s',
   },
   {
     scenario: 'clock-jumps-and-returns',
-    set: ['ring.heartbeat_period=2m'],
+    set: [AS_DSKIT, 'ring.heartbeat_period=2m'],
     fails: 'unhealthy instances == 0 at 235s',
   },
   {
@@ -56,6 +58,7 @@ export const BREAKS: readonly Break[] = [
   { scenario: 'gc-pauses', set: [HASTY], fails: 'deaths <= 2' },
   {
     scenario: 'heartbeat-from-the-future',
+    set: [AS_DSKIT],
     replace: ['8760h', '30m'],
     fails: 'unhealthy instances == 1 at 3m',
   },
