@@ -117,7 +117,7 @@ const mistakes: readonly (readonly [name: string, type: string, words: RegExp, M
   ['a URL as address', 'url', /without http/, { entries: ['http://10.0.0.1:4040'] }],
   [
     'another label at most seeds, behind one that is down',
-    'label',
+    'other-label',
     /label/,
     { entries: ['10.0.0.7:7946', '10.0.0.1:7946', '10.0.0.2:7946'], label: 'staging' },
   ],
