@@ -1,11 +1,6 @@
 // prepare.ts server|go|releases|sqlite: builds or downloads what the interop tests start, so that they need no network.
 import { type GoProgram, goBinary, serverMain } from './harness/build.ts';
-import {
-  builtRelease,
-  FIRST_VECTOR_RELEASE,
-  PRE_VECTOR_RELEASE,
-  RELEASES,
-} from './harness/releases.ts';
+import { builtRelease, RELEASES } from './harness/releases.ts';
 import { NODE_RANGE, nodeBinary, sqliteDriverDir } from './harness/sqlite.ts';
 
 const programs: readonly GoProgram[] = [
@@ -30,8 +25,7 @@ switch (process.argv[2]) {
     for (const version of NODE_RANGE) console.log(await nodeBinary(version));
     break;
   case 'releases':
-    for (const commit of new Set([...RELEASES, FIRST_VECTOR_RELEASE, PRE_VECTOR_RELEASE]))
-      console.log(await builtRelease(commit));
+    for (const commit of RELEASES) console.log(await builtRelease(commit));
     break;
   case 'sqlite':
     console.log(await nodeBinary(22), await nodeBinary(24), await sqliteDriverDir());

@@ -13,8 +13,6 @@ import { containerIp, formsCluster, SET_UPS } from './table.ts';
 const ANSWER_LIMIT_MS = 80_000;
 /** A member finds that it is unreachable within this time. */
 const WATCH_MS = 30_000;
-/** A member that finds only itself counts as the first within this time. */
-const FIRST_AFTER_MS = 25_000;
 const STEP_LIMIT_MS = 60_000;
 
 async function until(condition: () => boolean, limitMs: number): Promise<boolean> {
@@ -44,8 +42,6 @@ if (setUp.launcher === 'node --watch') {
   await answer();
 }
 const { firstAnswerMs } = first;
-// A ring answers before its member counts as the first. Until then, the later members would refuse that member too.
-if (setUp.differing !== undefined) await delay(Math.max(0, FIRST_AFTER_MS - (firstAnswerMs ?? 0)));
 const later = firstAnswerMs === undefined ? [] : [new Member(cell, 1), new Member(cell, 2)];
 members.push(...later);
 if (setUp.differing !== undefined) await delay(ANSWER_LIMIT_MS);

@@ -34,7 +34,7 @@ const TOLERANCE_MS = { early: 2000, late: 10_000 };
 const STAGGER_MS = 2000;
 /** They fit every set-up here: few members have a secret, none has a values file, and a busy machine can slow any member. */
 const COMMON_WARNINGS =
-  /anybody who|are lost: a values file|values wait|not ready yet|its event loop/;
+  /anybody who|are lost: a values file|calls wait until|not ready yet|its event loop/;
 const UNSHARE = 'unshare --net --mount --uts --pid --fork --kill-child --mount-proc'.split(' ');
 
 /** Builds the programs, from the working tree or for a released commit. The result runs one cell. */

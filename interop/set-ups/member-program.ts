@@ -3,19 +3,11 @@ import { joinCluster } from '@ml/cluster';
 import { joinMemberlist } from '@ml/gossip/node';
 import type { MemberlistKv } from '@ml/kv';
 import { joinKv } from '@ml/kv/node';
-import { joinRing, ringCodec } from '@ml/ring';
-import { errorMessage, type Logger, type ReadyOptions } from '@ml/runtime';
-
-/** Releases before 0.6.0 lack the optional calls. */
-interface Handle {
-  ready?(options: ReadyOptions): Promise<void>;
-  shutdown?(): Promise<void>;
-  leave(): Promise<void>;
-  close(): Promise<void>;
-}
+import { joinRing } from '@ml/ring';
+import { errorMessage, type Logger, NotReadyInTimeError } from '@ml/runtime';
 
 interface Started {
-  readonly handle: Handle;
+  readonly handle: { shutdown(): Promise<void> };
   /** Rejects with the reason while the member is not ready. Returns how many members it sees. */
   check(): Promise<number>;
 }
@@ -24,14 +16,18 @@ const NOW = { timeoutMs: 1 };
 const report = (line: object): void => console.log(JSON.stringify(line));
 const warn = (_fields: object, msg: string): void => report({ level: 'warn', msg });
 const log: Logger = { debug: () => {}, info: () => {}, warn, error: warn, child: () => log };
-const { column, isRelease, isRestart, ...given } = JSON.parse(process.argv[2] ?? '');
+const { column, isRestart, ...given } = JSON.parse(process.argv[2] ?? '');
 const options = { log, ...given };
-const codecs = isRelease ? [ringCodec] : [];
 
 /** The second member writes a value, and a member that has restarted reads it at once. */
 async function shareValue(kv: MemberlistKv): Promise<void> {
   if (given.name === 'm1') await kv.values().set('m1', true);
   if (isRestart) report({ hasValue: (await kv.values().get('m1')) === true });
+}
+
+/** A member that cannot join reports the reason in its status. */
+function unlessWaiting(error: unknown): void {
+  if (!(error instanceof NotReadyInTimeError)) throw error;
 }
 
 async function ringOf(kv: MemberlistKv): Promise<Started['check']> {
@@ -50,24 +46,23 @@ async function ringOf(kv: MemberlistKv): Promise<Started['check']> {
 async function start(): Promise<Started> {
   if (column === 'joinMemberlist') {
     const member = await joinMemberlist(options);
-    const handle: Handle = member;
     const check = async (): Promise<number> => {
-      await handle.ready?.(NOW);
+      await member.ready(NOW);
       if (!member.isReachable) throw new RangeError('unreachable');
       // It has no values but its members.
       if (isRestart) report({ hasValue: member.memberCount > 1 });
       return member.memberCount;
     };
-    return { handle, check };
+    return { handle: member, check };
   }
   if (column === 'joinCluster') {
-    const cluster = await joinCluster({ codecs, ...options });
-    void shareValue(cluster.kv);
+    const cluster = await joinCluster(options);
+    shareValue(cluster.kv).catch(unlessWaiting);
     const checkRing = await ringOf(cluster.kv);
     return { handle: cluster, check: () => cluster.ready(NOW).then(checkRing) };
   }
-  const kv = await joinKv({ codecs, ...options });
-  void shareValue(kv);
+  const kv = await joinKv(options);
+  shareValue(kv).catch(unlessWaiting);
   if (column === 'joinRing') return { handle: kv, check: await ringOf(kv) };
   let written: Promise<void> | undefined;
   const check = async (): Promise<number> => {
@@ -92,7 +87,7 @@ const poll = (): Promise<void> =>
 const timer = setInterval(poll, 250);
 process.once('SIGTERM', async () => {
   clearInterval(timer);
-  await (handle.shutdown?.() ?? handle.leave().then(() => handle.close()));
+  await handle.shutdown();
   process.channel?.unref();
 });
 await poll();

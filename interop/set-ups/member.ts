@@ -28,6 +28,10 @@ interface Status {
   readonly reason?: string;
 }
 
+/** A sidecar in a container is asked from outside its loopback. */
+const TOKEN = 'only-for-the-matrix-of-set-ups';
+const HEADERS = { authorization: `Bearer ${TOKEN}`, 'content-type': 'application/json' };
+
 const STARTING: Status = { members: 0, reason: 'starting' };
 
 /** A process of a cell, and what it has shown so far. */
@@ -106,14 +110,18 @@ export class Member {
     const port = setUp.port && setUp.port + this.#index;
     const isRestart = this.#isRestart;
     const label = differing === 'label' ? name : undefined;
-    const secret =
-      differing === 'secret' ? createHash('sha256').update(name).digest('hex') : undefined;
+    // The previous release is open without a secret, and refuses the word.
+    const open = isRelease ? undefined : 'plaintext';
+    const secret = differing === 'secret' ? createHash('sha256').update(name).digest('hex') : open;
     const options = { port, name, join: seeds, host, advertise, label, secret };
-    if (column !== 'sidecar') return [JSON.stringify({ column, isRelease, isRestart, ...options })];
+    if (column !== 'sidecar') return [JSON.stringify({ column, isRestart, ...options })];
     const secretFile = join(folder, `${name}.secret`);
     if (secret !== undefined) writeFileSync(secretFile, secret);
+    const tokenFile = join(folder, `${name}.token`);
+    writeFileSync(tokenFile, TOKEN);
     return flagArguments({
       'secret.file': secret && secretFile,
+      'server.admin-token-file': tokenFile,
       'memberlist.cluster-label': label,
       'memberlist.nodename': name,
       'memberlist.join': seeds,
@@ -122,9 +130,6 @@ export class Member {
       'memberlist.advertise-addr': advertise,
       'server.http-listen-port': 4040 + this.#index,
       'ring.instance-id': name,
-      'ring.lifecycler': 'basic',
-      'ring.replication-factor': 3,
-      'ring.heartbeat-timeout': '20s',
       'log.format': 'json',
     });
   }
@@ -163,7 +168,7 @@ export class Member {
     const origin = `http://${host}:${4040 + this.#index}`;
     let body = '';
     for (const path of ['/ready', '/api/v1/kv', '/api/v1/owners?key=a', '/api/v1/cluster']) {
-      const response = await fetch(origin + path);
+      const response = await fetch(origin + path, { headers: HEADERS });
       body = await response.text();
       if (response.ok && path === '/api/v1/kv') this.hasValue ??= body.includes('"m1"');
       if (response.ok) continue;
@@ -172,8 +177,11 @@ export class Member {
       return { members: 0, reason: body };
     }
     if (this.#index === 1 && this.firstAnswerMs === undefined) {
-      const headers = { 'content-type': 'application/json' };
-      await fetch(`${origin}/api/v1/kv/m1`, { method: 'PUT', headers, body: 'true' });
+      await fetch(`${origin}/api/v1/kv/m1?durable=false`, {
+        method: 'PUT',
+        headers: HEADERS,
+        body: 'true',
+      });
     }
     return { members: JSON.parse(body).healthy };
   }

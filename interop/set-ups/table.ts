@@ -36,13 +36,14 @@ export interface SetUp {
 const NEVER = Infinity;
 const AT_ONCE = { waitS: [0, 0, 0, 0, 0] };
 /** Members may be about to dial a seed that lists only itself. */
-const AS_SOLE_SEED = { waitS: [1.5, 1.5, 0, 0, 1.5] };
+const AS_SOLE_SEED = { waitS: [1.5, 1.5, 1.5, 0, 1.5] };
 /** The warnings name the wait, and the seeds that have not started yet. */
 const AFTER_GRACE = {
-  waitS: [15, 15, 0, 15, 15],
+  waitS: [15, 15, 15, 15, 15],
   warns: /still no other members|cannot join.*nobody listens|some addresses/,
 };
 const UNLISTED = {
+  waitS: [NEVER, NEVER, NEVER, NEVER, NEVER],
   names: /publishNotReadyAddresses/,
   warns: /dns|no member|cannot join|attempt to join|wait for the join/,
 };
@@ -69,7 +70,7 @@ export const SET_UPS: Readonly<Record<string, SetUp>> = {
   'host name': { ...machine, join: ports(name), ...AFTER_GRACE },
   'host name, with host': { ...machine, host: ipv4, join: ports(name), ...AFTER_GRACE },
   // A cluster need not be among its seeds, so another port of its own IP proves that it is alone.
-  'forwarded port': { ...machine, join: forwarded, ...AFTER_GRACE, waitS: [15, 15, 0, 0, 15] },
+  'forwarded port': { ...machine, join: forwarded, ...AFTER_GRACE, waitS: [15, 15, 15, 0, 15] },
   'forwarded port, with host': { ...loopback, join: forwarded, ...AFTER_GRACE },
   'no network': { network: 'offline', join: ports('localhost'), ...AT_ONCE },
   'IPv6 only': { network: 'ipv6', join: ports(`[${ipv6}]`), ...AT_ONCE },
@@ -78,13 +79,11 @@ export const SET_UPS: Readonly<Record<string, SetUp>> = {
   'Service of ready pods': {
     ...pods,
     dns: { search, lists: 'ready' },
-    waitS: [NEVER, 60, 0, NEVER, NEVER],
     ...UNLISTED,
   },
   'Service of ready pods, SERVFAIL upstream': {
     ...pods,
     dns: { search, lists: 'ready', upstreamFails: true },
-    waitS: [NEVER, 60, 45, NEVER, NEVER],
     ...UNLISTED,
   },
   'copied advertised address': {

@@ -52,15 +52,10 @@ const MERGE_LIMIT_MS = 120_000;
 
 export async function measure(
   { spec, isCold, run }: Situation,
-  {
-    program,
-    seed,
-    hasHandover,
-    showsLogs,
-  }: { program: string; seed: number; hasHandover: boolean; showsLogs: boolean },
+  { program, seed, showsLogs }: { program: string; seed: number; showsLogs: boolean },
 ): Promise<Figures> {
   const specs: Spec[] = [{ role: 'forwarder' }];
-  const common = { join: `dns+${SERVICE}:7946`, keys: KEYS, hasHandover, ...spec };
+  const common = { join: `dns+${SERVICE}:7946`, keys: KEYS, ...spec };
   const env = ({ index }) => ({ SPEC: JSON.stringify({ ...common, ...specs[index] }) });
   const { sim, started } = await prepareSimulation({
     program,
@@ -76,7 +71,7 @@ export async function measure(
         console.error((atMs / 1000).toFixed(1), replica, text),
       );
     const writes = new Writes(sim);
-    using meter = new Meter(sim, writes, hasHandover);
+    using meter = new Meter(sim, writes);
     const cluster = new Cluster(sim, specs, meter, writes);
     if (!isCold) {
       await cluster.addReady(...MEMBERS);

@@ -1,10 +1,10 @@
 /**
- * pnpm compare [SITUATION...] [--base COMMIT] [--ours COMMIT] [--logs]
- * Runs situations on this checkout and on the newest release, and fails where this checkout is worse.
+ * pnpm compare [SITUATION...] [--ours COMMIT] [--logs]
+ * Runs situations on this checkout and on the previous release, and fails where this checkout is worse.
  */
 import assert from 'node:assert';
 import { parseArgs } from 'node:util';
-import { ALL_RELEASES, FIRST_VECTOR_RELEASE } from '../../../../interop/harness/releases.ts';
+import { PREVIOUS_RELEASE } from '../../../../interop/harness/releases.ts';
 import { FIGURES, type Figures, meanOf, NAMES, worseFigures } from './figures.ts';
 import { PRICES } from './prices.ts';
 import { openSide } from './side.ts';
@@ -13,7 +13,6 @@ import { SITUATIONS } from './situations.ts';
 const { values, positionals } = parseArgs({
   allowPositionals: true,
   options: {
-    base: { type: 'string', default: ALL_RELEASES.at(-1) },
     ours: { type: 'string' },
     logs: { type: 'boolean', default: false },
   },
@@ -24,13 +23,8 @@ for (const name of chosen)
   if (!known.includes(name))
     throw new RangeError(`there is no situation "${name}"; use ${known.join(', ')}`);
 
-// Both sides get the same options, and 0.6.0 lacks `handover`.
-const options = {
-  hasHandover: ![values.base, values.ours].includes(FIRST_VECTOR_RELEASE),
-  showsLogs: values.logs,
-};
-using base = await openSide(values.base, { isCached: !values.logs, ...options });
-using ours = await openSide(values.ours, { isCached: false, ...options });
+using base = await openSide(PREVIOUS_RELEASE, { isCached: !values.logs, showsLogs: values.logs });
+using ours = await openSide(values.ours, { isCached: false, showsLogs: values.logs });
 
 // A broken meter would make both sides agree. In a long partition, each key is known to have two owners and two tasks.
 const { twoOwners, twoTasks, aborts, kB, warnings } = await base.run('partition-45s', 1);
@@ -58,7 +52,7 @@ async function passes(situation: string): Promise<boolean> {
   let isAccepted = true;
   for (const name of worseFigures(after, before)) {
     const excess = meanOf(after, name) - meanOf(before, name);
-    const price = PRICES[values.base]?.find(
+    const price = PRICES[PREVIOUS_RELEASE]?.find(
       ({ situations, figures, upTo }) =>
         situations.includes(situation) && figures.includes(name) && excess <= upTo,
     );

@@ -14,14 +14,12 @@ export class Meter {
   figures: Figures = noFigures();
   readonly #sim: Simulation;
   readonly #writes: Writes;
-  readonly #hasHandover: boolean;
   readonly #ready = new Set<Process>();
   readonly #probes = new Set<{ aborts: number }>();
   readonly #write = Endpoint.prototype.write;
 
-  constructor(sim: Simulation, writes: Writes, hasHandover: boolean) {
+  constructor(sim: Simulation, writes: Writes) {
     this.#writes = writes;
-    this.#hasHandover = hasHandover;
     this.#sim = sim;
     sim.every(SAMPLE_MS, () => this.#sample());
     sim.onLog(({ stream, text }) => {
@@ -79,12 +77,11 @@ export class Meter {
       'noTask',
       probes.flatMap(({ plain }) => [...plain]),
     );
-    if (this.#hasHandover)
-      this.#count(
-        'twoOrdered',
-        'noOrdered',
-        probes.flatMap(({ ordered }) => [...ordered]),
-      );
+    this.#count(
+      'twoOrdered',
+      'noOrdered',
+      probes.flatMap(({ ordered }) => [...ordered]),
+    );
   }
 
   #count(twice: keyof Figures, none: keyof Figures, held: readonly string[]): void {

@@ -23,16 +23,14 @@ import { SITUATIONS } from './situations.ts';
 /** @param commit undefined for this checkout */
 export async function openSide(
   commit: string | undefined,
-  options: { hasHandover: boolean; isCached: boolean; showsLogs: boolean },
+  options: { isCached: boolean; showsLogs: boolean },
 ) {
   const root = commit === undefined ? REPOSITORY_DIR : await builtRelease(commit);
   const folder = mkdtempSync(join(realpathSync(tmpdir()), 'ml-compare-'));
   const program = join(folder, 'worker.mjs');
   copyFileSync(new URL('worker.mjs', import.meta.url), program);
   symlinkSync(join(root, 'apps/sim/node_modules'), join(folder, 'node_modules'), 'junction');
-  const cache = options.isCached
-    ? join(CACHE_DIR, 'compare', `${commit}-${options.hasHandover}-${methodHash()}`)
-    : folder;
+  const cache = options.isCached ? join(CACHE_DIR, 'compare', `${commit}-${methodHash()}`) : folder;
   mkdirSync(cache, { recursive: true });
   const name = commit === undefined ? 'ours' : versionOf(commit);
   return {

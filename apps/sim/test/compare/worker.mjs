@@ -40,11 +40,13 @@ async function startMember() {
     process.exit();
   });
   if (role === 'store') return;
-  const mode = role === 'observer' ? 'observer' : 'member';
-  const ring = await joinRing({ kv, name: 'workers', mode, ...options });
-  if (role === 'observer') return;
+  if (role === 'observer') {
+    await joinRing({ kv, name: 'workers', mode: 'observer', config: options?.config });
+    return;
+  }
+  const ring = await joinRing({ kv, name: 'workers', ...options });
   ring.runPerKey(spec.keys, taskIn(probe.plain));
-  if (spec.hasHandover) ring.runPerKey(spec.keys, taskIn(probe.ordered), { handover: {} });
+  ring.runPerKey(spec.keys, taskIn(probe.ordered), { handover: {} });
 }
 
 async function readTwice() {

@@ -24,7 +24,7 @@ const counts = new Map<string, number>();
 let failed = 0;
 const chosen =
   values.only?.split(',').map(Number) ?? Array.from({ length: seeds }, (_, at) => firstSeed + at);
-// The highest seed decides which releases are built.
+// The highest seed decides whether the previous release is built.
 using search = await guaranteeSearch({ firstSeed: Math.max(...chosen), seeds: 1 }, checkout);
 for (const [done, seed] of chosen.entries()) {
   if (done > 0 && done % 10 === 0) console.error(`${done} seeds so far, ${failed} failed`);
@@ -32,7 +32,7 @@ for (const [done, seed] of chosen.entries()) {
   if (whole === undefined) continue;
   const { error, sim } = values.shrink ? await search.explorer.shrink(whole) : whole;
   failed += 1;
-  const { replicas, env } = setupOf(seed, checkout === undefined);
+  const { replicas, env } = setupOf(seed);
   const lines = [...(sim ? stepLines(sim) : []), ...errorMessage(error).split('\n')];
   const logs = values.logs ? (sim?.logs() ?? []) : [];
   for (const { atMs, replica, text } of logs)

@@ -10,13 +10,13 @@ export const OPTION_RULES: readonly Rule[] = [
       if (counts.size > call?.options.maxTasks) yield wrong(`${id} ran ${counts.size} tasks`, 0);
   }),
   taskRule('with balance, no instance has more than its bound', function* ({ workers }) {
-    for (const { id, isReady, call, ring, keys, counts, unserved } of workers) {
+    for (const { id, isReady, call, ring, keys, unserved } of workers) {
       if (!isReady || !call?.options.balance) continue;
       const { instances } = ring.joined.ring.getAllHealthy(Write);
       const total = instances.reduce((sum, { tokens }) => sum + tokens.size, 0);
       const share = (keys.size * ring.joined.lifecycler.entry.tokens.size) / total;
-      // With `handover`, tasks drain. worker.mjs keeps those that have not been aborted.
-      const { size } = call.options.handover ? ring.joined.running : counts;
+      // Tasks drain. worker.mjs keeps those that have not been aborted.
+      const { size } = ring.joined.running;
       if (size + unserved.size > Math.max(Math.ceil(share), 1.1 * share))
         yield wrong(`${id} had too many keys`, HANDOVER_MS);
     }

@@ -12,11 +12,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { seededRandom } from '@ml/runtime';
-import {
-  builtRelease,
-  FIRST_VECTOR_RELEASE,
-  PRE_VECTOR_RELEASE,
-} from '../../../../interop/harness/releases.ts';
+import { builtRelease, PREVIOUS_RELEASE } from '../../../../interop/harness/releases.ts';
 import { Explorer } from '../../src/swarm/program/explore.ts';
 import { RING_RULES } from '../../src/swarm/program/guarantees/ring-rules.ts';
 import { ORDER_RULE, TASK_RULES } from '../../src/swarm/program/guarantees/task-rules.ts';
@@ -24,6 +20,7 @@ import { GuaranteeWatch } from '../../src/swarm/program/guarantees/watch.ts';
 import { overlappingSteps } from '../../src/swarm/program/schedule.ts';
 import { prepareSimulation } from '../../src/world/program/simulate.ts';
 import { costRule } from './cost-rule.ts';
+import { CutOff, drawCutOff } from './cut-off.ts';
 import { MEMBER_RULES } from './member-rules.ts';
 import { OPTION_RULES } from './option-rules.ts';
 import { drawSoleSeed, RESTART_RULE, restartInTurn } from './sole-seed.ts';
@@ -43,15 +40,14 @@ const SETTLE_MS = 40_000;
 export const FIRST_MIXED_SEED = 100_000;
 /** From here on, seeds also draw the options of `runPerKey()`. */
 export const FIRST_TASK_SEED = 200_000;
-/** From here on, seeds also draw `handover` and a sole seed, and the old release of an odd one is 0.6.0. */
+/** From here on, seeds also draw tasks that drain, a deploy, a sole seed, and a member that is cut off from its start. */
 export const FIRST_DEPLOY_SEED = 300_000;
-/** The roles that a cluster draws from, see worker.mjs. `r` is an instance of the old release. */
+/** The roles that a cluster draws from, see worker.mjs. `r` is an instance of the previous release. */
 const MIXES = ['i', 'i', 'i', 'iio', 'iis', 'iiosn', 'iiir', 'iiiosnr'];
-const MAIN = `const { ROLE, OLD } = process.env;
-await import('./' + (ROLE === 'r' ? OLD : 'current') + '/worker.mjs');`;
+const MAIN = `await import(process.env.ROLE === 'r' ? './previous/worker.mjs' : './current/worker.mjs');`;
 
 /** The options of a seed. Large clusters are rare, as they take long. */
-export function setupOf(seed: number, hasOptions = true) {
+export function setupOf(seed: number) {
   const random = seededRandom(seed).fork('setup');
   const pick = <T>(items: readonly T[]) => items[random.int(items.length)] as T;
   const replicas = random.int(25) === 0 ? 8 + random.int(13) : pick([2, 2, 3, 3, 3, 4, 5]);
@@ -61,7 +57,7 @@ export function setupOf(seed: number, hasOptions = true) {
     JOIN: pick(['dns+workers.internal:7946', 'dns+workers.internal:7946', 'workers.internal:7946']),
     STOP: pick(['leave', 'close']),
     SECRET: pick(['', '', '', 'a-secret-that-only-this-simulation-has-0123456789']),
-    PERSISTENT: String(random.int(8) > 0 || KIND === 'cluster' || !hasOptions),
+    PERSISTENT: String(random.int(8) > 0 || KIND === 'cluster'),
   };
   if (seed < FIRST_MIXED_SEED)
     return { replicas, env: { ...env, ROLES: 'i', WRITE_MS: '3000' }, calmMs: 5000 };
@@ -71,28 +67,26 @@ export function setupOf(seed: number, hasOptions = true) {
   const isLarge = random.int(200) === 0;
   // Frequent writes would find broken connections before the heartbeats do.
   const WRITE_MS = isLarge ? '40000' : pick(['3000', '40000', '40000']);
-  const tasks = seed >= FIRST_TASK_SEED &&
-    hasOptions && {
-      KEYS: pick(['list', 'values']),
-      // All instances must agree on it, and the old release lacks it.
-      BALANCE: ROLES.includes('r') ? '' : pick(['', 'even', 'weighted']),
-      MAX_TASKS: pick(['', '', '6', '14']),
-      // How long a task drains. An instance of the old release does not wait for it.
-      ...(seed >= FIRST_DEPLOY_SEED && {
-        HANDOVER: pick(['', '0', '200', ROLES.includes('r') ? '200' : '2500']),
-      }),
-    };
-  const OLD = seed >= FIRST_DEPLOY_SEED && seed % 2 === 1 ? '0.6.0' : '0.5.0';
+  const tasks = seed >= FIRST_TASK_SEED && {
+    KEYS: pick(['list', 'values']),
+    BALANCE: pick(['', 'even', 'weighted']),
+    MAX_TASKS: pick(['', '', '6', '14']),
+    ...(seed >= FIRST_DEPLOY_SEED && {
+      DRAIN_MS: pick(['', '0', '200', '2500']),
+    }),
+  };
+  const start =
+    seed >= FIRST_DEPLOY_SEED &&
+    (drawSoleSeed(seed) ?? (KIND !== 'memberlist' && drawCutOff(seed)));
   // By then, heartbeats travel in vectors.
   return {
     replicas: isLarge ? 50 : replicas,
     env: {
       ...env,
       ROLES,
-      OLD,
       WRITE_MS,
       ...tasks,
-      ...(seed >= FIRST_DEPLOY_SEED && drawSoleSeed(seed)),
+      ...start,
     },
     calmMs: 18_000,
   };
@@ -100,7 +94,7 @@ export function setupOf(seed: number, hasOptions = true) {
 
 /**
  * An explorer whose property throws the violations of a run, a line for each, with the rule in brackets.
- * @param checkout a built checkout whose packages the worker imports. Release 0.4.0 lacks `persistentConnections`.
+ * @param checkout a built checkout whose packages the worker imports.
  */
 export async function guaranteeSearch(
   options: { firstSeed: number; seeds: number },
@@ -112,8 +106,7 @@ export async function guaranteeSearch(
   const lastSeed = options.firstSeed + options.seeds - 1;
   const checkouts = {
     current: checkout,
-    '0.5.0': lastSeed >= FIRST_MIXED_SEED ? await builtRelease(PRE_VECTOR_RELEASE) : checkout,
-    '0.6.0': lastSeed >= FIRST_DEPLOY_SEED ? await builtRelease(FIRST_VECTOR_RELEASE) : checkout,
+    previous: lastSeed >= FIRST_MIXED_SEED ? await builtRelease(PREVIOUS_RELEASE) : checkout,
   };
   for (const [name, root] of Object.entries(checkouts)) {
     mkdirSync(join(folder, name));
@@ -127,7 +120,8 @@ export async function guaranteeSearch(
   const explorer = new Explorer(
     { steps: 1, settle: SETTLE_MS, ...options },
     async ({ seed, live }) => {
-      const { replicas, env, calmMs } = setupOf(seed, checkout === THIS_CHECKOUT);
+      const { replicas, env, calmMs } = setupOf(seed);
+      const roleOf = (index: number) => env.ROLES.charAt(index % env.ROLES.length);
       const { sim, started } = await prepareSimulation({
         program,
         seed,
@@ -135,17 +129,27 @@ export async function guaranteeSearch(
         env: ({ index }) => ({
           ...env,
           INDEX: String(index),
-          ROLE: env.ROLES.charAt(index % env.ROLES.length),
+          ROLE: roleOf(index),
+          // The previous release is open without a secret, and refuses the word.
+          SECRET:
+            env.SECRET || (checkout === THIS_CHECKOUT && roleOf(index) !== 'r' ? 'plaintext' : ''),
         }),
       });
-      const cost = env.ROLES.includes('r') ? [] : [costRule(Number(env.WRITE_MS))];
-      const { violations } = new GuaranteeWatch(sim, [...RULES, ...cost], false);
+      const cutOff = new CutOff();
+      const rules = [...RULES, costRule(Number(env.WRITE_MS)), ...cutOff.rules];
+      const { violations } = new GuaranteeWatch(sim, rules, false);
       await started;
       await sim.advance(calmMs);
       if ('FIRST_PORT' in env) await restartInTurn(sim, seed);
       // The schedule's changes all fall into faults, which excuse an overlap of tasks.
-      else if (env.HANDOVER && replicas <= 5) await sim.deploy().then(() => sim.advance(calmMs));
+      else if (env.DRAIN_MS && replicas <= 5) await sim.deploy().then(() => sim.advance(calmMs));
       await live(sim);
+      if ('CUT_OFF' in env)
+        await cutOff.run(
+          sim,
+          (name) => roleOf(Number(name.slice('node-'.length))) === 'i',
+          SETTLE_MS,
+        );
       const lines = [...violations].map(([rule, { text }]) => `[${rule.text}] ${text}`);
       if (lines.length > 0) throw new Error(lines.join('\n'));
     },

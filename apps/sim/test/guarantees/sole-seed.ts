@@ -8,7 +8,7 @@ const RESTARTS = 4;
 /** Longer than from one sample to the next, or the rules would take the two processes for one. */
 const AWAY_MS = [510, 510, 1000, 5000, 45_000];
 
-/** The environment of worker.mjs, for one seed in eight. Old releases do not dial a lost seed. */
+/** The environment of worker.mjs, for one seed in eight. */
 export function drawSoleSeed(seed: number) {
   const random = seededRandom(seed).fork('sole seed');
   if (random.int(8) > 0) return undefined;
