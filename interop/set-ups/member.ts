@@ -1,6 +1,6 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import cluster from 'node:cluster';
-import { createHash } from 'node:crypto';
+import { createHash, randomUUID } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
@@ -122,6 +122,8 @@ export class Member {
     return flagArguments({
       'secret.file': secret && secretFile,
       'server.admin-token-file': tokenFile,
+      // A new file for each process, so that a restarted one needs its cluster.
+      'values.file-path': join(folder, `${randomUUID()}.values`),
       'memberlist.cluster-label': label,
       'memberlist.nodename': name,
       'memberlist.join': seeds,
@@ -177,7 +179,7 @@ export class Member {
       return { members: 0, reason: body };
     }
     if (this.#index === 1 && this.firstAnswerMs === undefined) {
-      await fetch(`${origin}/api/v1/kv/m1?durable=false`, {
+      await fetch(`${origin}/api/v1/kv/m1`, {
         method: 'PUT',
         headers: HEADERS,
         body: 'true',

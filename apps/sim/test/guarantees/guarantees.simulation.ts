@@ -1,5 +1,6 @@
 import { errorMessage } from '@ml/runtime';
 import { expect, test } from 'vitest';
+import { builtRelease, PREVIOUS_RELEASE } from '../../../../interop/harness/releases.ts';
 import { FIRST_DEPLOY_SEED, FIRST_MIXED_SEED, FIRST_TASK_SEED, guaranteeSearch } from './search.ts';
 
 /** Seeds that have found a fault, each with the situation that it needs. */
@@ -34,7 +35,7 @@ const REGRESSIONS = [
   9_140_009, // the same once they are dead, since gossip also goes to dead members
   9_140_047, // after a crash loop in a partition, a member gets the gossip for its listed predecessors
   9_140_088, // the same after two restarts
-  1_798_874_078, // the only peer of a newcomer with `handover` hangs
+  1_798_874_078, // the only peer of a newcomer hangs
 ];
 const SEEDS = new Set([
   ...Array.from({ length: 16 }, (_, at) => at + 1),
@@ -43,12 +44,22 @@ const SEEDS = new Set([
   ...Array.from({ length: 8 }, (_, at) => FIRST_DEPLOY_SEED + at),
   ...REGRESSIONS,
 ]);
+/** It ends with an instance that is cut off from its start. */
+const CUT_OFF_SEED = 300_002;
 /** For CI's quick level: two of {@link REGRESSIONS} for each kind of seed, as far as there are two. */
 const SAMPLE = [20_058, 51_551, 100_151, 102_314, 200_004, 300_029, 300_154, 1_798_874_078];
-const seeds = process.env.ML_SAMPLE ? SAMPLE : [...SEEDS];
+const seeds = process.env.ML_SAMPLE ? [...SAMPLE, CUT_OFF_SEED] : [...SEEDS];
 
 test.each(seeds)('members, the store and rings keep their guarantees: seed %i', async (seed) => {
   using search = await guaranteeSearch({ firstSeed: seed, seeds: 1 });
   const found = await search.explorer.run(search.explorer.whole(seed));
   expect(found && errorMessage(found.error)).toBeUndefined();
+});
+
+test('the search finds the absent reads, lone rings and overlapping tasks of 0.10.0', async () => {
+  const checkout = await builtRelease(PREVIOUS_RELEASE);
+  using search = await guaranteeSearch({ firstSeed: CUT_OFF_SEED, seeds: 1 }, checkout);
+  const found = await search.explorer.run(search.explorer.whole(CUT_OFF_SEED));
+  for (const text of ['read a value as absent', 'had a ring of its own', 'had several tasks'])
+    expect(errorMessage(found?.error)).toContain(text);
 });

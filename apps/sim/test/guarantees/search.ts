@@ -31,7 +31,6 @@ const RULES = [
   ...MEMBER_RULES,
   ...TASK_RULES,
   ORDER_RULE,
-  RESTART_RULE,
   ...OPTION_RULES,
 ];
 /** Long enough for the guarantees to be due again after the last fault. */
@@ -136,7 +135,8 @@ export async function guaranteeSearch(
         }),
       });
       const cutOff = new CutOff();
-      const rules = [...RULES, costRule(Number(env.WRITE_MS)), ...cutOff.rules];
+      const starts = 'FIRST_PORT' in env ? [RESTART_RULE] : cutOff.rules;
+      const rules = [...RULES, costRule(Number(env.WRITE_MS)), ...starts];
       const { violations } = new GuaranteeWatch(sim, rules, false);
       await started;
       await sim.advance(calmMs);

@@ -119,7 +119,7 @@ describe('cluster labels', () => {
     const a = await start(c, 'one', { rejoinIntervalMs: 10_000 });
     const b = await start(c, 'two', { rejoinIntervalMs: 10_000 });
     const none = await start(c, '', { rejoinIntervalMs: 10_000 });
-    await put(c, a, 'k', 'a', 1);
+    await c.settle(put(c, a, 'k', 'a', 1));
     await c.runtime.runFor(120_000);
     expect(memberCounts([a, b, none])).toEqual([1, 1, 1]);
     expect([seen(b, 'k', 'a'), seen(none, 'k', 'a')]).toEqual([undefined, undefined]);
@@ -172,12 +172,12 @@ describe('joining', () => {
     expect(memberCounts([early])).toEqual([2]);
   });
 
-  test('stops after the last attempt, and the node works alone', async () => {
+  test('stops after the last attempt, and the node keeps running without taking writes', async () => {
     const c = fresh();
     const config = { joinMembers: [`10.0.0.99:${PORT}`], maxJoinRetries: 3, minJoinBackoffMs: 100 };
     const node = await c.start({ config });
     await expect(c.settle(node.kv.joined())).rejects.toMatchObject({ code: 'ML_KV_JOIN' });
-    await put(c, node, 'k', 'a', 1);
+    await expect(c.settle(put(c, node, 'k', 'a', 1))).rejects.toThrow('no member has answered');
     expect(node.kv.state.type).toBe('running');
   });
 
