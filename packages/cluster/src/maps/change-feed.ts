@@ -5,9 +5,14 @@ import type { Item } from './core/item.ts';
 /** A change whose value is still JSON text, so that each reader parses a copy of its own. */
 type Change = MapChange<string>;
 
+interface Reader {
+  push(change: Change): unknown;
+  close(): void;
+}
+
 /** Delivers the changes of each map to its readers. A map without readers costs nothing. */
 export class ChangeFeed {
-  readonly #readers = new Map<string, Set<Mailbox<Change>>>();
+  readonly #readers = new Map<string, Set<Reader>>();
   #isClosed: boolean = false;
 
   publish({ map, key, json }: Item): void {
@@ -25,12 +30,7 @@ export class ChangeFeed {
   ): AsyncIterableIterator<MapChange<T>> {
     const gap = (count: number): Change => ({ type: 'dropped', count });
     const mailbox = new Mailbox<Change>(capacity > 1 ? { capacity, gap } : { capacity });
-    const readers = this.#readers.get(map) ?? new Set();
-    if (this.#isClosed) mailbox.close();
-    else this.#readers.set(map, readers.add(mailbox));
-    const forget = (): void => {
-      if (readers.delete(mailbox) && readers.size === 0) this.#readers.delete(map);
-    };
+    const forget = this.#add(map, mailbox);
     const link = onAbort(signal, forget);
     const values = mailbox.values({ signal });
     return {
@@ -52,10 +52,26 @@ export class ChangeFeed {
     };
   }
 
+  /** Adds the key of each change to `keys`, until it is disposed. */
+  collect(map: string, keys: Set<string>): Disposable {
+    const push = (change: Change): unknown => 'key' in change && keys.add(change.key);
+    return { [Symbol.dispose]: this.#add(map, { push, close: () => {} }) };
+  }
+
   /** Ends the loops of all readers, after the changes that wait. */
   close(): void {
     this.#isClosed = true;
     for (const readers of this.#readers.values()) for (const mailbox of readers) mailbox.close();
     this.#readers.clear();
+  }
+
+  /** Returns the function that removes the reader. */
+  #add(map: string, reader: Reader): () => void {
+    const readers = this.#readers.get(map) ?? new Set();
+    if (this.#isClosed) reader.close();
+    else this.#readers.set(map, readers.add(reader));
+    return () => {
+      if (readers.delete(reader) && readers.size === 0) this.#readers.delete(map);
+    };
   }
 }

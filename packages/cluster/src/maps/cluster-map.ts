@@ -57,7 +57,7 @@ export interface ClusterMap<T> {
    * {@link set}
    */
   delete(key: string, options?: MapWriteOptions): Promise<void>;
-  /** A copy of all items, in O(n) time. */
+  /** A copy of all items as they are when it resolves. It takes O(n) time, in several turns of the event loop. */
   entries(): Promise<ReadonlyMap<string, T>>;
   /**
    * {@link entries} now, and again after each change; a slow reader skips to the newest. For a large map, use

@@ -256,3 +256,22 @@ test('a schema that converts a stored field again gets a warning', async () => {
   await map.set('k', { ...(await map.get('k')), name: 'b' });
   expect(warned()).toMatchObject([{ fields: { map: 'm', path: 'value.wait' } }]);
 });
+
+test('entries() of a large map lets other work run, and includes its writes', async () => {
+  const world = new World();
+  const [{ cluster }] = await world.start(['a']);
+  const map = cluster.map('large');
+  for (let n = 0; n < 30; n++) await map.set(`${n}`, 'x'.repeat(100_000));
+  world.runtime.timers.after(0, () => {
+    void Promise.all([map.set('0', 'changed'), map.delete('1'), map.set('new', 1)]);
+  });
+  const copying = map.entries();
+  await world.runtime.runFor(10);
+  const copy = await copying;
+  expect([copy.get('0'), copy.has('1'), copy.get('new'), copy.size]).toEqual([
+    'changed',
+    false,
+    1,
+    30,
+  ]);
+});
