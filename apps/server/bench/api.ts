@@ -6,20 +6,16 @@
 import { type ChildProcess, fork } from 'node:child_process';
 import type { AddressInfo } from 'node:net';
 import { availableParallelism, cpus } from 'node:os';
-import type { KvClient } from '@ml/kv';
-import { ringCodec } from '@ml/ring';
-import { InstanceDesc, RingDesc, Tokens } from '@ml/ring/model';
-import { seededRandom } from '@ml/runtime';
 import { type FastifyInstance, fastify } from 'fastify';
 import { missTarget, writePage } from '../../../bench/lib/outcome.ts';
 import { sized } from '../../../bench/lib/quick.ts';
 import { type StatedLimit, verdict } from '../../../bench/lib/verdict.ts';
-import { SimCluster, type SimMember } from '../test/support/cluster.ts';
 import { pagesOf } from '../test/support/pages.ts';
 import { type Call, sendFrom, sendLoads } from './load.ts';
+import { cpuMs, KEY, observer } from './observer.ts';
+import { routesTable } from './routes.ts';
 import { valuesTable } from './values.ts';
 
-const KEY = 'collectors/ml-ring';
 const KEYS_AT_ONCE = 1000;
 const HEARTBEATS_PER_S = 60;
 
@@ -35,33 +31,6 @@ interface Row {
   readonly claim: string;
   readonly holds: boolean;
   readonly limit?: StatedLimit;
-}
-
-/** A node that observes a ring with 128 tokens an instance, and another one that writes it, in virtual time. */
-async function observer(
-  size: number,
-): Promise<{ cluster: SimCluster; member: SimMember; writer: KvClient<RingDesc> }> {
-  const cluster = new SimCluster();
-  const ring = { zoneAwarenessEnabled: true, replicationFactor: 3, mode: 'observer' } as const;
-  const member = cluster.add('a', { config: { ring } });
-  const other = cluster.add('b', { config: { ring } });
-  await cluster.start(2000);
-  const random = seededRandom(1);
-  const heartbeatUnixS = Math.floor(cluster.runtime.clock.unixMs() / 1000);
-  const instances = Array.from({ length: size }, (_, i) => {
-    const zone = `zone-${'abc'[i % 3]}`;
-    const tokens = Tokens.of(Array.from({ length: 128 }, () => random.int(2 ** 32)));
-    return InstanceDesc.of({ id: `ingester-${zone}-${i}`, zone, heartbeatUnixS, tokens });
-  });
-  const writer = other.kv.client(ringCodec);
-  await writer.cas(KEY, () => RingDesc.of(instances));
-  await cluster.runtime.runFor(2000);
-  return { cluster, member, writer };
-}
-
-function cpuMs(since?: NodeJS.CpuUsage): number {
-  const { user, system } = process.cpuUsage(since);
-  return (user + system) / 1000;
 }
 
 /** CPU time of one request, in microseconds. */
@@ -155,7 +124,8 @@ async function heartbeats(): Promise<readonly Row[]> {
 async function main(): Promise<void> {
   const client = fork(new URL(import.meta.url), ['load']);
   const values = await valuesTable(client);
-  console.log(values);
+  const routes = await routesTable();
+  console.log(`${values}\n\n${routes}`);
   const rows = [...(await lookUps(client)), ...(await heartbeats())];
   client.kill();
   const table = [
@@ -183,9 +153,13 @@ async function main(): Promise<void> {
     '',
     values,
     '',
+    'The routes and verbs below run in one process, without sockets. Each instance has 128 tokens, and none is confirmed by gossip.',
+    '',
+    routes,
+    '',
   ].join('\n');
   writePage('../../bench/results/api.md', text);
-  if (rows.some(({ holds }) => !holds) || values.includes(verdict(false))) missTarget();
+  if (rows.some(({ holds }) => !holds) || (values + routes).includes(verdict(false))) missTarget();
 }
 
 if (process.argv.includes('load')) sendLoads();
