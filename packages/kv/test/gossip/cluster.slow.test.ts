@@ -115,11 +115,12 @@ describe('cluster labels', () => {
 
   test('keep nodes with different labels apart', async () => {
     const c = fresh();
-    c.setSeeds('10.0.0.1', '10.0.0.2', '10.0.0.3');
+    c.setSeeds('10.0.0.1');
     const a = await start(c, 'one', { rejoinIntervalMs: 10_000 });
+    await c.settle(put(c, a, 'k', 'a', 1));
+    c.setSeeds('10.0.0.1', '10.0.0.2', '10.0.0.3');
     const b = await start(c, 'two', { rejoinIntervalMs: 10_000 });
     const none = await start(c, '', { rejoinIntervalMs: 10_000 });
-    await c.settle(put(c, a, 'k', 'a', 1));
     await c.runtime.runFor(120_000);
     expect(memberCounts([a, b, none])).toEqual([1, 1, 1]);
     expect([seen(b, 'k', 'a'), seen(none, 'k', 'a')]).toEqual([undefined, undefined]);

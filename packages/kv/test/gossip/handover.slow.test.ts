@@ -1,6 +1,6 @@
 import { seededRandom } from '@ml/runtime';
 import { afterEach, expect, test } from 'vitest';
-import { PORT, put, seen, TestCluster } from '../support/cluster.ts';
+import { mapCodec, PORT, put, seen, TestCluster } from '../support/cluster.ts';
 
 let c = new TestCluster();
 afterEach(() => c.close());
@@ -126,9 +126,11 @@ test.each([
   await c.runtime.runFor(3000);
   const { memberlist } = writer.kv;
   const pullState = memberlist.pullState.bind(memberlist);
+  // Only a ring can still write by then, to remove its instance.
+  const ring = { ...writer, client: writer.kv.ungatedClient({ ...mapCodec, heartbeats: {} }) };
   let written = 0;
   memberlist.pullState = async (from) => {
-    if (written < lateWrites) await put(c, writer, 'k', 'a', ++written);
+    if (written < lateWrites) await put(c, ring, 'k', 'a', ++written);
     return await pullState(from);
   };
   const leaving = writer.kv.leave({ strict: true }).then(
