@@ -10,3 +10,8 @@ export function unfakedTimers(timers: Timers): Timers {
 export function setUnfakedTimers(timers: Timers, unfaked: Timers): void {
   counterparts.set(timers, unfaked);
 }
+
+/** Resolves in a later turn of the event loop, also under a test's fake timers. */
+export function nextTurn({ timers }: { readonly timers: Timers }): Promise<void> {
+  return new Promise((resolve) => void unfakedTimers(timers).after(0, resolve));
+}
