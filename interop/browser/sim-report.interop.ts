@@ -7,6 +7,7 @@ import axe, { type AxeResults } from 'axe-core';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 
 import { runHtml } from '../../apps/sim/src/report/run-html.ts';
+import { sweepHtml } from '../../apps/sim/src/studies/sweep/report.ts';
 import { Browser } from '../harness/browser.ts';
 
 const MARKUP = '</script><b id=injected>';
@@ -87,4 +88,51 @@ test('dragging zooms, and a click on a lane shows its log', async () => {
   expect(await page.textContent('#log .current')).toContain('Failed: members == 4 after 10s');
   await page.click('#zoom-all');
   expect(await page.textContent('#range')).toBe('0:00 to 5:00');
+});
+
+test('a failed total has a time and a Show button, in the unit of its row', async () => {
+  const totals = pathToFileURL(join(folder, 'totals.html'));
+  const scenario = `
+nodes: 4
+duration: 3m
+workload: { every: 1s }
+timeline: [{ at: 100s, kill: node-2 }]
+assert: [detection max < 1ms, propagation p99 < 1ms, suspicions < 2, members == 4 after 10s]`;
+  writeFileSync(totals, runHtml(await runScenario(readScenario('totals', scenario))));
+  const { page } = await browser.open();
+  await page.goto(totals.href);
+  const shown = expect.stringMatching(/^Show [\d.]+m?s$/);
+  expect(await page.locator('[data-check]').allTextContents()).toEqual(Array(4).fill(shown));
+  await page.locator('li', { hasText: 'detection max' }).getByRole('button').press('Enter');
+  expect(await page.textContent('#log .current')).toContain('Failed: detection max');
+});
+
+test("a sweep's chart is labelled, marks failures, spreads its points and follows the theme; a failed row has no star", async () => {
+  const rows = [
+    ['50ms', 90, 9000, 1],
+    ['100ms', 160, 5000, 1],
+    ['200ms', 300, 2800, 1],
+    ['210ms', 305, 2790, 1],
+    ['30s', 90_000, 400, 0],
+  ].map(([value, p99Ms, bytesPerNodeS, held]) => ({
+    settings: [`memberlist.gossip_interval=${value}`],
+    runs: [{ outcome: { verdicts: [{}], warnings: [] } }],
+    failed: held ? [] : [{ text: 'propagation p99 < 2s', found: '90s', seed: 1 }],
+    ...{ p99Ms, bytesPerNodeS, held, undecided: [], deaths: 0, falseDeaths: 0, convergedMs: 1 },
+  }));
+  const sweep = pathToFileURL(join(folder, 'sweep.html'));
+  const varied = [{ path: 'memberlist.gossip_interval' }];
+  const head = { scenario: 's', description: '', commit: 'c', seeds: [1], wanted: 5 };
+  writeFileSync(sweep, sweepHtml({ ...head, varied, rows }));
+  const { page } = await browser.open({ colorScheme: 'dark' });
+  await page.goto(sweep.href);
+  expect(await page.locator('td.best').allTextContents()).toEqual(['90ms', '2.79 kB/s']);
+  expect(await page.locator('svg text').allTextContents()).toEqual(
+    expect.arrayContaining(['50ms', '100ms', '200ms', '210ms', '30s', 'passed', 'failed']),
+  );
+  expect(await page.locator('svg .failed title').allTextContents()).toEqual(['failed', '30s']);
+  const heightOf = (label: string) => page.locator('circle', { hasText: label }).getAttribute('cy');
+  expect((await heightOf('50ms')) - (await heightOf('200ms'))).toBeGreaterThan(20);
+  const paper = await page.locator('.paper').evaluate((rect) => getComputedStyle(rect).fill);
+  expect(paper).toBe('rgb(20, 23, 28)');
 });

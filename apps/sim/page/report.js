@@ -505,7 +505,6 @@ const buttons = {
 for (const [id, action] of Object.entries(buttons)) byId(id).addEventListener('click', action);
 for (const [index, check] of run.checks.entries()) {
   const button = document.querySelector(`[data-check="${index}"]`);
-  button?.append(` ${clock(check.atMs ?? 0)}`);
   button?.addEventListener('click', () => showFailure(check));
 }
 const longestName = Math.max(0, ...run.lanes.map(({ name }) => name.length));

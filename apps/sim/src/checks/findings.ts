@@ -113,6 +113,8 @@ export interface Findings {
    * never arrived), each counted with the time that it had lasted: a lower bound.
    */
   readonly withUnfinished?: Readonly<Partial<Record<Distribution, HistogramSummary>>>;
+  /** When the longest measurement of each distribution ended. */
+  readonly longestAtMs?: Readonly<Partial<Record<Distribution, number>>>;
   readonly writes: number;
   readonly casFailures: number;
   /** Writes that were accepted, and then overwritten by a write that did not know them. */

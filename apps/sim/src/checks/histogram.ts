@@ -17,6 +17,7 @@ export class Histogram {
   #count = 0;
   #sum = 0;
   #max = 0;
+  #maxAtMs: number | undefined;
 
   /** A new histogram with the values of all of these. */
   static of(...parts: readonly Histogram[]): Histogram {
@@ -27,6 +28,7 @@ export class Histogram {
       }
       all.#count += part.#count;
       all.#sum += part.#sum;
+      if (part.#max > all.#max) all.#maxAtMs = part.#maxAtMs;
       all.#max = Math.max(all.#max, part.#max);
     }
     return all;
@@ -36,13 +38,14 @@ export class Histogram {
     return this.#count;
   }
 
-  /** Adds a value of 0 or more, `times` times. */
-  add(value: number, times = 1): void {
+  /** Adds a value of 0 or more, `times` times. @param atMs when the measurement ended */
+  add(value: number, times = 1, atMs?: number): void {
     if (times === 0) return;
     const bucket = value <= 0 ? Number.NEGATIVE_INFINITY : Math.ceil(Math.log2(value) * STEPS);
     this.#counts.set(bucket, (this.#counts.get(bucket) ?? 0) + times);
     this.#count += times;
     this.#sum += value * times;
+    if (value > this.#max) this.#maxAtMs = atMs;
     this.#max = Math.max(this.#max, value);
   }
 
@@ -63,6 +66,11 @@ export class Histogram {
 
   get max(): number {
     return this.#max;
+  }
+
+  /** @internal When the longest measurement ended. */
+  get maxAtMs(): number | undefined {
+    return this.#maxAtMs;
   }
 
   summary(): HistogramSummary {

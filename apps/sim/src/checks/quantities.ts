@@ -37,6 +37,8 @@ export interface TotalQuantity {
   readonly value: (findings: Findings) => number;
   /** What a reader must know beside the value. */
   readonly remark?: (findings: Findings) => string | undefined;
+  /** The moment that explains a value that is too high. */
+  readonly worstAtMs?: (findings: Findings) => number | undefined;
   /** Whether the true value is unknown, and may be far higher. */
   readonly isLowerBound?: (findings: Findings) => boolean;
 }
@@ -191,6 +193,7 @@ function statisticOf(
     unit: 'duration',
     value: (findings) =>
       findings[key].count === 0 ? Number.NaN : durationsOf(findings, key)[statistic],
+    worstAtMs: ({ longestAtMs }) => longestAtMs?.[key],
     // Writes are in flight at the end of a healthy run too, but not for longer than any that arrived.
     isLowerBound: (findings) => durationsOf(findings, key)[statistic] > findings[key].max,
     remark: (findings) => {

@@ -33,7 +33,7 @@ export class UndetectedCrashes {
   /** The process of the node has ended, and will detect nothing more. */
   ended(node: SimNode, nowMs: number): void {
     for (const { unaware, atMs } of this.#crashes.values()) {
-      if (unaware.delete(node)) this.#over.add(nowMs - atMs);
+      if (unaware.delete(node)) this.#over.add(nowMs - atMs, 1, nowMs);
     }
   }
 
@@ -41,13 +41,14 @@ export class UndetectedCrashes {
   restarted(node: SimNode, nowMs: number): void {
     const crash = this.#crashes.get(node);
     this.#crashes.delete(node);
-    if (crash !== undefined) this.#over.add(nowMs - crash.atMs, crash.unaware.size);
+    if (crash !== undefined) this.#over.add(nowMs - crash.atMs, crash.unaware.size, nowMs);
   }
 
   /** How long crashes went undetected, in milliseconds: one value for each crash and node. */
   durations(nowMs: number): Histogram {
     const all = Histogram.of(this.#over);
-    for (const { unaware, atMs } of this.#crashes.values()) all.add(nowMs - atMs, unaware.size);
+    for (const { unaware, atMs } of this.#crashes.values())
+      all.add(nowMs - atMs, unaware.size, nowMs);
     return all;
   }
 }

@@ -21,14 +21,6 @@ export interface LadderOptions {
   readonly lines: readonly LadderLine[];
 }
 
-/** Options of {@link scatterSvg}. */
-export interface ScatterOptions {
-  readonly title: string;
-  readonly xLabel: string;
-  readonly yLabel: string;
-  readonly points: readonly { readonly x: number; readonly y: number; readonly text: string }[];
-}
-
 /** An SVG file with lines over the steps of a setting. The values are on a logarithmic scale. */
 export function ladderSvg(options: LadderOptions): string {
   const { title, steps, marked, lines } = options;
@@ -55,17 +47,6 @@ export function ladderSvg(options: LadderOptions): string {
     ...lines.flatMap(drawn),
     ...svg.axisLabels(options),
   ]);
-}
-
-/** An SVG file with named points. */
-export function scatterSvg({ title, points, ...labels }: ScatterOptions): string {
-  const scaleOf = (axis: 'x' | 'y', range: readonly number[]) => {
-    const most = points.reduce((most, point) => Math.max(most, point[axis]), 0);
-    return scaleLinear([0, most || 1], range).nice(svg.TICKS);
-  };
-  const [x, y] = [scaleOf('x', svg.X_RANGE), scaleOf('y', svg.Y_RANGE)];
-  const dots = points.map((point) => dot(x(point.x), y(point.y), point.text, 0));
-  return svg.svgFile(title, [], [...svg.linearTicks(x, y), ...dots, ...svg.axisLabels(labels)]);
 }
 
 function dot(x: number, y: number, text: string, line: number): string {

@@ -1,5 +1,5 @@
 import { escapeHtml } from '@ml/runtime/internal';
-import { counted, durationText } from '../format.ts';
+import { counted, durationText, seconds } from '../format.ts';
 import type { Lane, Report, ReportCheck, ReportLine, Timeline } from './model.ts';
 import { pageScripts } from './node-assets.ts';
 import { pageHtml, tableHtml } from './page.ts';
@@ -93,7 +93,7 @@ function checksHtml(checks: readonly ReportCheck[]): string {
       const show =
         held || atMs === undefined
           ? ''
-          : `<button type="button" data-check="${index}">Show</button>`;
+          : `<button type="button" data-check="${index}">Show ${seconds(atMs)}</button>`;
       const state = held ? '<span class="ok">held</span>' : '<span class="bad">failed</span>';
       const lines = [
         ...periods.map((period) => period.text),

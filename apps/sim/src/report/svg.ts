@@ -15,8 +15,12 @@ export const TICKS = 5;
 /** Height of the title and the legend above the picture. */
 const HEAD = 44;
 const LEGEND_STEP = 170;
-const FILE_STYLE =
-  '.grid{stroke:#ddd}.mark{stroke:#c33;stroke-dasharray:3 3}.tick,.label{font-size:11px;fill:#555}';
+const FILE_STYLE = [
+  '.paper{fill:#fff}.title{fill:#14171c}.grid{stroke:#ddd}.mark{stroke:#c33;stroke-dasharray:3 3}',
+  '.tick,.label{font-size:11px;fill:#555}.leader{stroke:#999}.passed{fill:#1f6fb2}.failed{stroke:#c8231b;stroke-width:2}',
+  '@media(prefers-color-scheme:dark){.paper{fill:#14171c}.title{fill:#f5f7fa}.grid{stroke:#2f3540}',
+  '.tick,.label{fill:#c3c9d4}.passed{fill:#8db5ef}.failed{stroke:#ff7d72}}',
+].join('');
 const COLORS = ['#1f6fb2', '#c2571a', '#3a8a3a', '#8a3a8a'] as const;
 
 /** An SVG file with a title and a legend above the shapes. */
@@ -33,8 +37,8 @@ export function svgFile(
   return [
     `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 ${WIDTH} ${height}" font-family="sans-serif" role="img" aria-label="${escapeHtml(title)}">`,
     `<style>${FILE_STYLE}</style>`,
-    `<rect width="${WIDTH}" height="${height}" fill="#fff"/>`,
-    `<text x="${LEFT}" y="17" font-size="13">${escapeHtml(title)}</text>`,
+    `<rect class="paper" width="${WIDTH}" height="${height}"/>`,
+    `<text class="title" x="${LEFT}" y="17" font-size="13">${escapeHtml(title)}</text>`,
     ...names,
     `<g transform="translate(0 ${HEAD})">`,
     ...shapes,

@@ -71,9 +71,13 @@ export function cellText({ value, format }: Column, row: SweepRow): string {
   return found === undefined ? '–' : format(found);
 }
 
-/** The rows that show the lowest value of a column. None if all rows show the same. */
-export function bestRows(column: Column, rows: readonly SweepRow[]): readonly SweepRow[] {
+/** The rows that show the lowest value of a column. None if `all` show the same. */
+export function bestRows(
+  column: Column,
+  rows: readonly SweepRow[],
+  all: readonly SweepRow[] = rows,
+): readonly SweepRow[] {
   const lowest = column.format(Math.min(...rows.flatMap((row) => column.value(row) ?? [])));
   const best = rows.filter((row) => cellText(column, row) === lowest);
-  return best.length === rows.length ? [] : best;
+  return all.every((row) => cellText(column, row) === lowest) ? [] : best;
 }

@@ -1,8 +1,8 @@
 import { FILE_VERSIONS } from '../../file-version.ts';
 import { plain } from '../../format.ts';
-import { scatterSvg } from '../../report/chart.ts';
 import type { Table } from '../../report/model.ts';
 import { pageHtml, tableHtml, tagged } from '../../report/page.ts';
+import { scatterSvg } from '../../report/scatter.ts';
 import { textTable } from '../../report/table.ts';
 import { bestRows, type Column, cellText, columnsOf, speedOf, TRAFFIC } from './columns.ts';
 import type { SweepRow } from './rows.ts';
@@ -76,18 +76,6 @@ export function sweepJson(report: SweepReport): string {
 /** The result as one self-contained HTML file. */
 export function sweepHtml(report: SweepReport): string {
   const { scenario, description, varied, commit, seeds, rows } = report;
-  const speed = speedOf(rows);
-  const points = rows.flatMap((row) => {
-    const y = speed.value(row) ?? Number.NaN;
-    const point = { x: row.bytesPerNodeS / 1000, y, text: row.settings.join(' ') };
-    return Number.isFinite(y) && point.x > 0 ? [point] : [];
-  });
-  const chart = {
-    title: 'Speed against traffic',
-    xLabel: 'kB/s per node',
-    yLabel: `${speed.title} in ms`,
-    points,
-  };
   const list = (items: readonly string[], name: string): readonly string[] =>
     items.length === 0
       ? []
@@ -114,7 +102,7 @@ export function sweepHtml(report: SweepReport): string {
       'warnings',
     ),
     tableHtml(tableOf(report)),
-    ...(points.length > 0 ? [`<section class="card">${scatterSvg(chart)}</section>`] : []),
+    ...chartHtml(report),
     ...list(
       rows.flatMap(failureLines).map((text) => tagged('li', text, 'bad')),
       '',
@@ -122,9 +110,43 @@ export function sweepHtml(report: SweepReport): string {
   ]);
 }
 
+function chartHtml({ rows, varied }: SweepReport): readonly string[] {
+  const speed = speedOf(rows);
+  const all = rows.map((row) => ({
+    x: row.bytesPerNodeS / 1000,
+    y: speed.value(row) ?? Number.NaN,
+    label: valuesOf(row).join(', '),
+    hasFailed: !hasPassed(row),
+  }));
+  const points = all.filter(({ x, y }) => Number.isFinite(y) && x > 0);
+  if (points.length === 0) return [];
+  const chart = scatterSvg({
+    title: 'Speed against traffic',
+    xLabel: 'kB/s per node',
+    yLabel: `${speed.title} in ms`,
+    points: points.toSorted((a, b) => Number(a.hasFailed) - Number(b.hasFailed)),
+  });
+  const missing = all.filter((point) => !points.includes(point)).map(({ label }) => label);
+  const notes = [
+    `The labels are the values of ${varied.map(({ path }) => path).join(', ')}. Lower and further left is better.`,
+    ...(missing.length > 0 ? [`Not drawn, for lack of a figure: ${missing.join('; ')}.`] : []),
+  ];
+  return [
+    `<section class="card">${chart}${notes.map((text) => tagged('p', text, 'note')).join('')}</section>`,
+  ];
+}
+
+function hasPassed({ held, runs }: SweepRow): boolean {
+  return held === runs.length;
+}
+
+function valuesOf({ settings }: SweepRow): readonly string[] {
+  return settings.map((text) => text.slice(text.indexOf('=') + 1));
+}
+
 /** The fastest and the cheapest of the combinations that passed. Each figure breaks the ties of the other. */
 function answers({ rows }: SweepReport): readonly { claim: string; settings: string }[] {
-  const passed = rows.filter(({ held, runs }) => held === runs.length);
+  const passed = rows.filter(hasPassed);
   const speed = speedOf(rows);
   const answer = (column: Column, other: Column) => {
     const tied = bestRows(column, passed);
@@ -164,9 +186,9 @@ function tableOf(report: SweepReport): Required<Table> {
     ...varied.map(({ path }) => path.replace(/^memberlist\./, '')),
     ...(checks ? ['held'] : []),
   ];
-  const best = columns.map((column) => new Set(bestRows(column, rows)));
+  const best = columns.map((column) => new Set(bestRows(column, rows.filter(hasPassed), rows)));
   const body = rows.map((row) => [
-    ...row.settings.map((text) => text.slice(text.indexOf('=') + 1)),
+    ...valuesOf(row),
     ...(checks ? [`${row.held}/${seeds.length}`] : []),
     ...columns.map((column) => cellText(column, row)),
   ]);
@@ -179,7 +201,7 @@ function tableOf(report: SweepReport): Required<Table> {
       return row && best[column - labels.length]?.has(row) ? 'best' : undefined;
     },
     notes: [
-      '★: the best value of its column, unless all are equal',
+      '★: the best value of its column among the rows that passed, unless all are equal',
       ...columns.flatMap(({ title, meaning }) => (meaning ? [`${title}: ${meaning}`] : [])),
     ],
   };
