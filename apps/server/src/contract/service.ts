@@ -13,7 +13,17 @@ export interface ServiceView {
   }[];
   /** The newest run of each job. */
   readonly jobs: readonly ServiceRun[];
+  /** The jobs of `every()` without a known run. */
+  readonly pendingJobs: readonly { readonly job: string; readonly intervalMs: number }[];
   readonly maps: readonly ServiceMap[];
+  /** Rate limits and caches are among them. The sizes are sums over the members, and so include backups. */
+  readonly shardedMaps: readonly {
+    readonly name: string;
+    readonly items: number;
+    readonly bytes: number;
+    /** How many members have reported it. */
+    readonly members: number;
+  }[];
 }
 
 export interface ServiceFinding {

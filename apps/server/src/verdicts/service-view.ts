@@ -1,4 +1,5 @@
 import type { MemberReport, Survey } from '@ml/cluster/core';
+import { groupBy } from '../contract/group-by.ts';
 import type {
   ServiceFinding,
   ServiceMap,
@@ -25,7 +26,17 @@ export function serviceView(survey: Survey, at: number, label: string): ServiceV
   const brokenLinks = reports.flatMap(({ id, brokenLinks }) =>
     brokenLinks.map(({ member, via }) => ({ from: id, to: member, via })),
   );
-  const view = { at, label, members, brokenLinks, jobs: jobsOf(reports), maps: mapsOf(reports) };
+  const jobs = jobsOf(reports);
+  const view = {
+    at,
+    label,
+    members,
+    brokenLinks,
+    jobs,
+    pendingJobs: pendingJobsOf(reports, jobs),
+    maps: mapsOf(reports),
+    shardedMaps: shardedMapsOf(reports),
+  };
   return { ...view, findings: findingsOf(survey, view) };
 }
 
@@ -158,6 +169,29 @@ function jobsOf(reports: readonly MemberReport[]): readonly ServiceRun[] {
     );
   const newest = new Map(oldestFirst.map(({ startedUnixMs: _, ...run }) => [run.job, run]));
   return [...newest.values()].sort((a, b) => byName(a.job, b.job));
+}
+
+function pendingJobsOf(
+  reports: readonly MemberReport[],
+  runs: readonly ServiceRun[],
+): ServiceView['pendingJobs'] {
+  const pending = new Map(
+    reports.flatMap(({ schedules = [] }) => schedules).map((one) => [one.job, one]),
+  );
+  for (const { job } of runs) pending.delete(job);
+  return [...pending.values()].sort((a, b) => byName(a.job, b.job));
+}
+
+function shardedMapsOf(reports: readonly MemberReport[]): ServiceView['shardedMaps'] {
+  const parts = reports.flatMap(({ shardedMaps = [] }) => shardedMaps);
+  return [...groupBy(parts, ({ name }) => name)]
+    .map(([name, all]) => ({
+      name,
+      items: all.reduce((sum, { items }) => sum + items, 0),
+      bytes: all.reduce((sum, { bytes }) => sum + bytes, 0),
+      members: all.length,
+    }))
+    .sort((a, b) => byName(a.name, b.name));
 }
 
 function mapsOf(reports: readonly MemberReport[]): readonly ServiceMap[] {

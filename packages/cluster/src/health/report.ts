@@ -17,11 +17,18 @@ export interface MemberReport {
   readonly brokenLinks: readonly BrokenLink[];
   /** The newest run of each job that this member knows of. */
   readonly jobs: readonly ReportedRun[];
-  readonly maps: readonly {
-    readonly name: string;
-    readonly items: number;
-    readonly bytes: number;
-  }[];
+  /** The jobs of `every()` in this process, whether or not they have run. */
+  readonly schedules?: readonly { readonly job: string; readonly intervalMs: number }[];
+  readonly maps: readonly ReportedMap[];
+  /** This member's part of each sharded map, rate limit and cache, backups included. */
+  readonly shardedMaps?: readonly ReportedMap[];
+}
+
+/** What a member holds of a map. */
+export interface ReportedMap {
+  readonly name: string;
+  readonly items: number;
+  readonly bytes: number;
 }
 
 /** A member, as another one sees it. */
@@ -96,12 +103,20 @@ export function parseReport(value: unknown): MemberReport {
       startedUnixMs: run.number('startedUnixMs'),
       durationMs: run.has('durationMs') ? run.number('durationMs') : undefined,
     })),
-    maps: report.list('maps').map((map) => ({
-      name: map.string('name'),
-      items: map.number('items'),
-      bytes: map.number('bytes'),
-    })),
+    maps: report.list('maps').map(mapOf),
+    // Members of 0.10 send neither.
+    ...(report.has('schedules') && {
+      schedules: report.list('schedules').map((schedule) => ({
+        job: schedule.string('job'),
+        intervalMs: schedule.number('intervalMs'),
+      })),
+    }),
+    ...(report.has('shardedMaps') && { shardedMaps: report.list('shardedMaps').map(mapOf) }),
   };
+}
+
+function mapOf(map: Fields): ReportedMap {
+  return { name: map.string('name'), items: map.number('items'), bytes: map.number('bytes') };
 }
 
 interface Fields {

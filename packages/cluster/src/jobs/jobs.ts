@@ -2,6 +2,7 @@ import { onAbort } from '@ml/runtime';
 import { ClusterOptionsError } from '../errors.ts';
 import type { FeatureContext } from '../peers/context.ts';
 import type { Feature, HandoverTime, Problems } from '../peers/feature.ts';
+import type { Schedule } from './names.ts';
 import { OnceService } from './once.ts';
 import { checkOnceOptions } from './options.ts';
 import type { AnyOnceOptions, JobRun, Once } from './types.ts';
@@ -35,6 +36,10 @@ export class Jobs implements Feature {
   /** The last run of each job, as far as this process knows. */
   lastRuns(): readonly JobRun[] {
     return this.#once?.lastRuns() ?? [];
+  }
+
+  schedules(): readonly Schedule[] {
+    return this.#once?.schedules() ?? [];
   }
 
   problems(): Problems {

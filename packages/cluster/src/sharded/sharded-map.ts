@@ -10,7 +10,7 @@ import { ClusterOptionsError, MapValueError, quoted } from '../errors.ts';
 import { ShardedClient, type WriteConditions, wireKey } from './client.ts';
 import { fromStored, toStored } from './core/value.ts';
 import type { Lease } from './fills.ts';
-import type { StoreContext } from './host.ts';
+import { MAP_PREFIX, type StoreContext } from './host.ts';
 import type {
   ShardedCallOptions,
   ShardedMap,
@@ -53,7 +53,7 @@ export function shardedMap<T>(
   if (given !== undefined) checkRules('shardedMap', given, RULES);
   const { schema, backups = 1, maxBytes = DEFAULT_MAX_BYTES, evict: evicts = false } = given ?? {};
   // Escaped, so that no name is a topic of another store.
-  const escaped = `sharded/${encodeURIComponent(name)}`;
+  const escaped = MAP_PREFIX + encodeURIComponent(name);
   const options = { name: escaped, backups, maxBytes, evicts, countsOnce: true };
   const client = context.stores.singleton(options.name, () => new ShardedClient(context, options));
   const first = client.store.options;
