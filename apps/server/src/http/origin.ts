@@ -19,7 +19,7 @@ export function crossOriginReason(headers: OriginHeaders): string | undefined {
   if (headers.origin === undefined) return undefined;
   const from = originHost(headers.origin);
   if (from !== undefined && from === headers.host?.toLowerCase()) return undefined;
-  return `this request was sent by a page of ${JSON.stringify(headers.origin)}, not of ${JSON.stringify(headers.host ?? '')}`;
+  return `this request was sent by a page of ${JSON.stringify(headers.origin)}, not of ${JSON.stringify(headers.host ?? '')}; a reverse proxy must pass the Host header on with its port, in nginx with proxy_set_header Host $http_host`;
 }
 
 /**

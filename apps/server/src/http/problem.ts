@@ -1,3 +1,4 @@
+import { errorCode } from '@ml/runtime';
 import type { FastifyReply } from 'fastify';
 import { ProblemError, type ProblemInit } from '../contract/problem.ts';
 
@@ -9,6 +10,10 @@ export function answersProblems(url: string): boolean {
 /** The problem document for any error of the server, `status` being the one that fits the error. */
 export function problemOf(error: Error, status: number): ProblemInit {
   if (error instanceof ProblemError) return error.problem;
+  if (errorCode(error) === 'ML_SERVER_ADMIN_TOKEN') {
+    const next = 'Restore that file on the node. It is read for each request.';
+    return { status, title: 'The admin token cannot be read', detail: error.message, next };
+  }
   const isOurs = status >= 500;
   return {
     status,

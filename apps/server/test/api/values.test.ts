@@ -190,3 +190,16 @@ test('a batch is written in its order, and checked as single writes are', async 
   expect(await at(2)('POST', '', JSON.stringify([one]))).toBe(403);
   expect(await a('GET', '')).toEqual([{ key: 'k', value: 2 }]);
 });
+
+test('a write that names the version it replaces is refused if this node has another', async () => {
+  const a = at(0);
+  expect(await a('PUT', '/k?replaces=none', '1')).toEqual({ key: 'k', value: 1 });
+  await cluster.runtime.runFor(500);
+  const request = { url: '/api/v1/kv/k', headers: { host } };
+  const { etag } = (await pagesOf(cluster.members[1], cluster).inject(request)).headers;
+  const path = `/k?replaces=${encodeURIComponent(etag)}`;
+  const both = await Promise.all([a('PUT', path, '2'), a('PUT', path, '3')]);
+  expect(both).toEqual([{ key: 'k', value: 2 }, 412]);
+  expect([await a('DELETE', path), await a('PUT', '/k?replaces=none', '4')]).toEqual([412, 412]);
+  expect([await a('PUT', '/k?replaces=', '5'), await a('GET', '/k')]).toEqual([400, both[0]]);
+});

@@ -12,6 +12,7 @@ import { isMemberOf } from '../../../member/member-name.ts';
 import { journalViews } from '../../../verdicts/journal-view.ts';
 import { seriesView } from '../../../verdicts/series-view.ts';
 import { type Endpoint, endpoint } from '../endpoint.ts';
+import { sendEvents } from '../event-stream.ts';
 import { ringOf } from '../which-ring.ts';
 import { from, ring, to } from './queries.ts';
 
@@ -90,10 +91,7 @@ const events = endpoint({
     }
     const gone = new AbortController();
     reply.raw.once('close', () => gone.abort());
-    return await reply
-      .type('text/event-stream')
-      .header('cache-control', 'no-store')
-      .send(Readable.from(feeds.read(shown, gone.signal), { objectMode: false }));
+    await sendEvents(reply, Readable.from(feeds.read(shown, gone.signal), { objectMode: false }));
   },
 });
 
