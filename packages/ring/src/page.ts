@@ -13,3 +13,4 @@ export {
   ringStatus,
   type ShardStatus,
 } from './lookup/ring-page.ts';
+export { journalChanges } from './reader/ring-journal.ts';

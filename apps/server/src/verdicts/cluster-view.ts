@@ -41,6 +41,7 @@ export function clusterView(snapshot: ClusterSnapshot): ClusterView {
       strategy: rules.strategy.value,
       partitions: rules.partitions,
       writesToAny: rules.writesToAny,
+      takesWrites: rules.takesWrites,
       settings: settingsOf(rules),
       version,
     },

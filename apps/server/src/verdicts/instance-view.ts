@@ -1,5 +1,6 @@
 import type { InstanceDetails, InstanceView, MemberView } from '../contract/schema/instances.ts';
 import { forgetBlockedReason } from './forgetting.ts';
+import { instanceIssue } from './issues.ts';
 import { judgeKeys, shareOf } from './judgement.ts';
 import { memberView } from './member-view.ts';
 import { Restarts } from './restart.ts';
@@ -40,8 +41,10 @@ export function instanceDetails(
   snapshot: ClusterSnapshot,
   id: string,
 ): InstanceDetails | undefined {
-  const view = instanceViews(snapshot)[snapshot.observed.inspection.desc.positionOf(id)];
-  return view && { ...view, heartbeats: snapshot.ring.heartbeats.arrivalsOf(id) };
+  const position = snapshot.observed.inspection.desc.positionOf(id);
+  const view = instanceViews(snapshot)[position];
+  const heartbeats = snapshot.ring.heartbeats.arrivalsOf(id);
+  return view && { ...view, heartbeats, issue: instanceIssue(snapshot, position) };
 }
 
 function memberOf({ members, watch }: ClusterSnapshot, id: string): MemberView | undefined {

@@ -72,7 +72,8 @@ function missingIssue({ id, zone, unixMs }: Departure): Issue {
   return { kind: 'missing', ids: [id], zone, since: unixMs, confirmedBy: [], detail };
 }
 
-function instanceIssue(snapshot: ClusterSnapshot, position: number): Issue | undefined {
+/** What is wrong with the instance at a position of the ring. */
+export function instanceIssue(snapshot: ClusterSnapshot, position: number): Issue | undefined {
   const { inspection, unixMs } = snapshot.observed;
   const instance = inspection.instances[position];
   if (instance === undefined) return undefined;
@@ -82,9 +83,13 @@ function instanceIssue(snapshot: ClusterSnapshot, position: number): Issue | und
   const silentSince = heartbeatUnixS * 1000 + snapshot.ring.rules.timeoutMs.value;
   const member = snapshot.members.get(id);
   const common = { ids: [id], zone, confirmedBy: member?.confirmedBy ?? [] };
-  if (member?.probe !== undefined && snapshot.crashed.has(id)) {
-    const detail = `It sends no heartbeats, and does not answer /ready (${member.probe.answer}).`;
-    return { ...common, kind: 'gone', since: member.probe.sinceUnixMs, detail };
+  // Each later stage of a crash keeps the time of its first sign.
+  const goneSince = (stageUnixMs: number): number =>
+    Math.min(stageUnixMs, Math.max(heartbeatUnixS * 1000, member?.troubledUnixMs ?? stageUnixMs));
+  const probe = member ? member.probe : snapshot.probeOf(instance);
+  if (probe !== undefined && snapshot.crashed.has(id)) {
+    const detail = `It sends no heartbeats, and does not answer /ready (${probe.answer}).`;
+    return { ...common, kind: 'gone', since: goneSince(probe.sinceUnixMs), detail };
   }
   if (isFresh && member?.probe !== undefined && snapshot.pinged.has(id)) {
     const detail = `It does not answer /ready (${member.probe.answer}), and has not answered a gossip ping yet.`;
@@ -121,7 +126,7 @@ function instanceIssue(snapshot: ClusterSnapshot, position: number): Issue | und
   return {
     ...common,
     kind: 'gone',
-    since: member.sinceUnixMs ?? silentSince,
+    since: goneSince(member.sinceUnixMs ?? silentSince),
     accuser: member.accuser,
     detail:
       member.state === 'left'

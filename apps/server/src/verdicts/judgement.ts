@@ -56,7 +56,8 @@ export function judgeQueries(ring: ReplicationSnapshot, isDown: IsDown): boolean
 export function judgeWrites(ring: ReplicationSnapshot, isDown: IsDown): number | undefined {
   const { rules, partitions } = ring;
   if (rules.writesToAny === true) return allAttemptsFail(ring, isDown);
-  if (rules.strategy.value !== 'list') return judgeKeys(ring, isDown).keys[0];
+  if (rules.strategy.value !== 'list')
+    return rules.takesWrites === false ? undefined : judgeKeys(ring, isDown).keys[0];
   // Distributors pick an active partition before they write to Kafka.
   return partitions?.activePartitionIds.length === 0 ? 1 : undefined;
 }

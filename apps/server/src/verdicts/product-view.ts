@@ -162,7 +162,12 @@ export function productView(
     unavailable: rings
       .filter(holdsData)
       .flatMap((snapshot) => unavailableOf(snapshot))
-      .map(({ ring, id, trouble }) => ({ ring: ring.name, id, trouble })),
+      .map(({ ring, id, trouble, hasStopped }) => ({
+        ring: ring.name,
+        id,
+        trouble,
+        hasStopped: hasStopped || undefined,
+      })),
   };
 }
 

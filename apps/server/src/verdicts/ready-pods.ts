@@ -4,12 +4,14 @@ import { identityOf } from '../member/shared-settings.ts';
 import { componentsOfPod } from '../products/components.ts';
 import { SHARES_HOST } from '../watch/member-probes.ts';
 import type { MemberSnapshot } from '../watch/member-snapshots.ts';
+import type { Probe } from '../watch/ready-probe.ts';
 import type { RingRules } from '../watch/ring-rules.ts';
 import { isRunning, podOf } from './components.ts';
 import {
   CHECKS,
   EFFECTS,
   type Evidence,
+  evidenceIn,
   evidenceOf,
   REJECTS,
   type Route,
@@ -58,6 +60,8 @@ interface Row {
   readonly component: string;
   readonly id: string;
   readonly member?: MemberSnapshot;
+  /** Of its ring address, if it has no member. */
+  readonly probe?: Probe | undefined;
   readonly isDown?: boolean;
 }
 
@@ -126,7 +130,10 @@ function runningRows(
     });
 }
 
-/** The ring entries without a running member. Single binaries count by the main ring, so that all steps have the same pods. */
+/**
+ * The ring entries without a running member. Single binaries count by the main ring, so that all steps have the same
+ * pods, apart from an entry that is left in another ring.
+ */
 function absentRows(
   main: ClusterSnapshot,
   rings: readonly ClusterSnapshot[],
@@ -137,15 +144,21 @@ function absentRows(
       .filter((row) => main.ring.stored.has(row.id) && namesNoComponent(row))
       .map(({ component }) => component),
   );
-  return rings.flatMap(({ ring, observed: { inspection, unixMs }, members, isDown }) => {
+  return rings.flatMap(({ ring, observed: { inspection, unixMs }, members, isDown, probeOf }) => {
     const { component: own } = ring.rules;
     if (own === undefined || !isAwaited(ring.rules)) return [];
-    return inspection.instances.flatMap(({ id }, at) => {
+    return inspection.instances.flatMap((instance, at) => {
+      const { id } = instance;
       const member = members.get(id);
       if (member !== undefined && isRunning(member)) return [];
-      const isShared = shared.has(own) && namesNoComponent({ id });
-      if (isShared && ring !== main.ring) return [];
-      const row = { id, isDown: isDown(id) || !inspection.isFresh(at, unixMs) };
+      const isBinary = shared.has(own) && namesNoComponent({ id });
+      if (isBinary && ring !== main.ring && main.ring.stored.has(id)) return [];
+      const row = {
+        id,
+        probe: probeOf(instance),
+        isDown: isDown(id) || !inspection.isFresh(at, unixMs),
+      };
+      const isShared = isBinary && ring === main.ring;
       return (isShared ? [...shared] : [own]).map((component) => ({ component, ...row }));
     });
   });
@@ -177,11 +190,21 @@ function rolesOf(pod: string, rings: readonly RingRules[], isAll: boolean): Read
 }
 
 function probedPod(
-  { id, member, isDown }: Row,
+  { id, member, probe, isDown }: Row,
   { isReachable, isProbing }: Readonly<Record<'isReachable' | 'isProbing', boolean>>,
 ): ProbedPod {
   const isMember = member !== undefined;
   if (isDown) return { id, isMember, evidence: 'down', trouble: 'is down' };
+  if (probe?.wasReached && probe.answer !== undefined) {
+    const { answer, body } = probe;
+    return {
+      id,
+      isMember,
+      evidence: evidenceIn(answer),
+      trouble: troubleOf({ answer, body }),
+      body,
+    };
+  }
   if (!isMember || !isProbing) return { id, isMember, evidence: 'none' };
   const evidence = evidenceOf(member, isReachable);
   const { answer, body } = member.probe ?? {};

@@ -296,6 +296,11 @@ export function urlWord(url: string): string {
   return /^[\w.:/-]+$/.test(url) ? url : `'${url.replaceAll("'", '%27')}'`;
 }
 
+/** Ends the words "a key cannot be". */
+export function keyUse({ takesWrites }: Pick<ClusterView['ring'], 'takesWrites'>): string {
+  return takesWrites === false ? 'served' : 'written';
+}
+
 /** How many healthy replicas the keys have that have enough, but not all: `2 of 3`. */
 export function replicaWords(
   { rf, needed }: Pick<ClusterView['ring'], 'rf' | 'needed'>,

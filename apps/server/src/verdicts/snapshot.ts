@@ -28,6 +28,8 @@ export interface ClusterSnapshot {
   readonly members: MembersByInstance;
   /** For an instance with a heartbeat within the timeout but no member: what is missing to count it as alive. */
   readonly evidence: ReadonlyMap<string, NonNullable<InstanceView['evidence']>>;
+  /** What `/ready` says at the ring address of an instance without a member. */
+  readonly probeOf: (instance: InstanceDesc) => Probe | undefined;
   /** The instances whose probes show a crash that gossip has not noticed yet. */
   readonly crashed: ReadonlySet<string>;
   /** The instances that will count as crashed unless a gossip ping is answered. */
@@ -56,11 +58,15 @@ function withProbe(
     state === 'dead' &&
     typeof probe?.answer === 'number' &&
     probe.sinceUnixMs > (sinceUnixMs ?? Number.POSITIVE_INFINITY);
+  const signs = [snapshot.troubledUnixMs, watch.memberProbes?.silentSince(member.name)].filter(
+    (unixMs) => unixMs !== undefined,
+  );
   const isRejected = probe?.answer === REFUSED && runsOn(watch, snapshot, probe);
   return {
     member,
     state: isBack ? 'suspect' : state,
     sinceUnixMs,
+    troubledUnixMs: signs.length > 0 ? Math.min(...signs) : undefined,
     accuser,
     confirmedBy,
     probe,
@@ -114,6 +120,13 @@ export function snapshotOf(
   );
   const evidence = missingEvidence(ring, observed, members);
   const { crashed, pinged } = crashesOf(ring, observed, everyone, members);
+  const probeOf = ({ id, addr }: InstanceDesc): Probe | undefined =>
+    observed.isNow && members.get(id) === undefined ? watch.instanceProbes?.at(addr) : undefined;
+  for (const instance of watch.instanceProbes?.reachesSome ? inspection.instances : []) {
+    const probe = probeOf(instance);
+    if (probe?.wasReached && probe.answer === REFUSED && !beatsSince(ring, instance, probe, unixMs))
+      crashed.add(instance.id);
+  }
   const isDown = (id: string): boolean => {
     const state = members.get(id)?.state;
     return (
@@ -130,6 +143,7 @@ export function snapshotOf(
     everyone,
     members,
     evidence,
+    probeOf,
     crashed,
     pinged,
     isDown,
@@ -157,7 +171,7 @@ function crashesOf(
   { inspection, unixMs }: RingSnapshot,
   everyone: readonly MemberSnapshot[],
   members: MembersByInstance,
-): Pick<ClusterSnapshot, 'crashed' | 'pinged'> {
+): Record<'crashed' | 'pinged', Set<string>> {
   const reachesSome = everyone.some(({ probe }) => typeof probe?.answer === 'number');
   const crashed = new Set<string>();
   const pinged = new Set<string>();

@@ -51,7 +51,7 @@ export function summarize(
   };
 }
 
-/** The tasks whose key or worker contains `search`, or whose state it names. */
+/** The tasks whose key or worker contains `search`, or whose state it names, in any case. */
 export function pageOf(
   view: TasksView,
   {
@@ -60,12 +60,14 @@ export function pageOf(
     limit,
   }: { readonly search: string; readonly offset: number; readonly limit: number },
 ): TasksView {
+  const wanted = search.trim().toLowerCase();
+  const has = (text: string): boolean => text.toLowerCase().includes(wanted);
   // The whole name of worker-1 must not also find worker-10.
-  const isWorker = view.workers.some(({ id }) => id === search);
+  const isWorker = view.workers.some(({ id }) => id.toLowerCase() === wanted);
   const hasName = (worker: string): boolean =>
-    isWorker ? worker === search : worker.includes(search);
+    isWorker ? worker.toLowerCase() === wanted : has(worker);
   const found = view.tasks
-    .filter(({ key, worker, state }) => key.includes(search) || hasName(worker) || state === search)
+    .filter(({ key, worker, state }) => has(key) || hasName(worker) || state === wanted)
     .sort((a, b) => Number(b.key === search) - Number(a.key === search));
   return { ...view, matches: found.length, tasks: found.slice(offset, offset + limit) };
 }

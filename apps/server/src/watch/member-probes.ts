@@ -9,9 +9,11 @@ import {
   type Answer,
   type AskReady,
   isFromProduct,
+  judged,
   PROBE_MS,
   type Probe,
   REFUSED,
+  type Reply,
   readyUrl,
 } from './ready-probe.ts';
 
@@ -34,6 +36,8 @@ interface Entry {
   probe: Probe;
   /** Its own HTTP port. It is kept when the pod leaves the ring that named it. */
   port: number | undefined;
+  /** Since when a pod that has answered does so no longer, in whichever way. */
+  silentUnixMs?: number | undefined;
   hasLeft: boolean;
   isAsking: boolean;
   /** When it was last a live member. */
@@ -79,6 +83,11 @@ export class MemberProbes {
   of(name: string): Probe | undefined {
     const entry = this.#entries.get(name);
     return entry?.isRetired === false ? entry.probe : undefined;
+  }
+
+  /** Since when a member that has answered is silent. It is kept when the member is no longer asked. */
+  silentSince(name: string): number | undefined {
+    return this.#entries.get(name)?.silentUnixMs;
   }
 
   /**
@@ -140,15 +149,18 @@ export class MemberProbes {
     const url = readyUrl(this.http, member.address.host, entry.port);
     const before = entry.probe;
     entry.isAsking = true;
-    let reply = await this.#askReady(url);
+    const ask = async (): Promise<Reply> => judged(await this.#askReady(url), before.wasReached);
+    let reply = await ask();
     const isPinged = isLive(member) && needsPing(member, before, reply.answer);
     const pinging = isPinged ? Promise.allSettled([this.#ping(member)]) : undefined;
-    if (typeof reply.answer === 'string' && typeof before.answer !== 'string')
-      reply = await this.#askReady(url);
+    if (typeof reply.answer === 'string' && typeof before.answer !== 'string') reply = await ask();
     entry.isAsking = false;
     const { answer, body } = reply;
     if (answer !== before.answer) {
-      if (typeof answer === 'number') this.#isRejected = false;
+      if (typeof answer === 'number') {
+        this.#isRejected = false;
+        entry.silentUnixMs = undefined;
+      } else if (before.hasServed) entry.silentUnixMs ??= this.#runtime.clock.unixMs();
       this.#update(entry, {
         answer,
         body,

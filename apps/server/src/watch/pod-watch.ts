@@ -5,7 +5,14 @@ import type { ServiceFacts } from '../products/facts.ts';
 import type { HttpEndpoint } from '../products/product.ts';
 import type { PodSource } from '../products/service-address.ts';
 import { ORDINAL } from './departures.ts';
-import { type AskReady, HANGS, type Reply, readyUrl } from './ready-probe.ts';
+import {
+  type AskReady,
+  HANGS,
+  isFromProduct,
+  judged,
+  type Reply,
+  readyUrl,
+} from './ready-probe.ts';
 
 const LOOKUP_LIMIT_MS = 3000;
 const MAX_PODS = 200;
@@ -25,6 +32,7 @@ interface Listed {
 }
 
 export interface Pod extends Listed, Reply {
+  readonly hasAnswered?: boolean;
   /** Since when this node has seen it ready. Undefined if it is not. */
   readonly readySinceUnixMs: number | undefined;
 }
@@ -87,12 +95,20 @@ export class PodWatch {
     const asked = await Promise.all(
       listed.map(async ({ id, ip }) => {
         const url = readyUrl(this.#http, ip);
-        const reply = await askReady(url);
+        const before = this.#state.pods.find((pod) => pod.ip === ip || pod.id === id);
+        const first = await askReady(url);
         // Behind a new firewall, the connection that was kept hangs. Only a new one tells that from a pod that hangs.
-        const isRepeated =
-          reply.answer === HANGS &&
-          this.#state.pods.some((pod) => pod.ip === ip && typeof pod.answer === 'number');
-        return { id, ip, ...(isRepeated ? await askReady(url) : reply) };
+        const isRepeated = first.answer === HANGS && typeof before?.answer === 'number';
+        const reply = judged(
+          isRepeated ? await askReady(url) : first,
+          before?.hasAnswered === true,
+        );
+        return {
+          id,
+          ip,
+          ...reply,
+          hasAnswered: before?.hasAnswered || isFromProduct(reply.answer),
+        };
       }),
     );
     if (number < this.#finished) return;

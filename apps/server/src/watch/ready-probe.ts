@@ -11,6 +11,8 @@ const MAX_EXCERPT = 200;
 
 /** The pod accepted the connection, and sent no status in time. */
 export const HANGS: string = `no answer in ${ANSWER_LIMIT_MS / 1000} s`;
+/** As {@link HANGS}, of a pod that has never answered. This node's sidecar accepts a connection that a network policy drops. */
+export const NEVER_ANSWERED: string = `${HANGS}, and none so far`;
 /** The machine is lost, or a network policy drops the packets. */
 export const NO_CONNECTION: string = `no connection in ${ANSWER_LIMIT_MS / 1000} s`;
 export const REFUSED = 'ECONNREFUSED';
@@ -36,7 +38,7 @@ export interface Probe {
   readonly body?: Reply['body'];
   /** When the answer last changed, or a process with a closed port stopped answering pings. */
   readonly sinceUnixMs: number;
-  /** Whether this pod has ever accepted a request from this node. */
+  /** Whether this pod has ever answered this node. */
   readonly wasReached: boolean;
   /** Whether this very process is known to have listened. One that has just restarted gossips before it does. */
   readonly hasServed?: boolean;
@@ -63,7 +65,13 @@ export function isFromProduct(answer: Answer): boolean {
 /** Whether nothing came back from the pod's machine. */
 export function isSilence(answer: Answer | undefined): boolean {
   const isUnreachable = /^E(HOSTUNREACH|NETUNREACH|TIMEDOUT|PERM|ACCES)$/.test(`${answer}`);
-  return isUnreachable || answer === NO_CONNECTION || answer === PROXY_ERROR;
+  return isUnreachable || [NO_CONNECTION, NEVER_ANSWERED, PROXY_ERROR].includes(`${answer}`);
+}
+
+/** Only a pod that has answered, be it late, can be said to hang. */
+export function judged(reply: Reply, hasAnswered: boolean): Reply {
+  const isUnknown = reply.answer === HANGS && reply.body === undefined && !hasAnswered;
+  return isUnknown ? { answer: NEVER_ANSWERED } : reply;
 }
 
 /** The start of a pod's text, as one printable line. Undefined if it is blank. */

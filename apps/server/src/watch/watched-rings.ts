@@ -1,6 +1,6 @@
 import { observedRingsOf, ownRingOf, type RingFlags } from '@ml/ring/config';
 import { RingDesc } from '@ml/ring/model';
-import { RingInspection } from '@ml/ring/page';
+import { journalChanges, RingInspection } from '@ml/ring/page';
 import { partitionRingCodec } from '@ml/ring/partition';
 import type { RingKnowledge } from '../config/ring-knowledge.ts';
 import type { ClusterMember } from '../member/member.ts';
@@ -67,7 +67,7 @@ export class WatchedRings {
     const ring = this.#rings.get(key);
     if (ring === undefined) return;
     const { size } = ring.stored;
-    ring.see(storedRing(this.#member.cluster.kv, key), this.#now());
+    this.#see(ring, this.#now());
     if (ring.stored.size !== size) this.#review(ring);
   }
 
@@ -108,7 +108,7 @@ export class WatchedRings {
   poll(unixMs: number, isSampled: boolean): void {
     if (isSampled || this.#watch.knowledge.showsWorkers) this.find();
     for (const ring of this.#rings.values()) {
-      ring.see(storedRing(this.#member.cluster.kv, ring.key), unixMs);
+      this.#see(ring, unixMs);
       this.#review(ring);
       const silent = this.#recordSilence(ring, unixMs);
       if (isSampled) sample(ring, silent, unixMs);
@@ -155,6 +155,15 @@ export class WatchedRings {
       this.#measured.get(key)?.abort();
       this.#measured.delete(key);
     }
+  }
+
+  #see(ring: RingWatch, unixMs: number): void {
+    const { kv, journal } = this.#member.cluster;
+    const { name, stored: before, hasHadInstances } = ring;
+    ring.see(storedRing(kv, ring.key), unixMs);
+    // A joined ring writes into the journal by itself.
+    if (hasHadInstances && !ring.isJoined && isJournaled(ring) && ring.stored !== before)
+      journalChanges(journal, { name, before, after: ring.stored }, unixMs);
   }
 
   #now(): number {
@@ -249,11 +258,16 @@ export class WatchedRings {
     }
     const before = this.#silent.get(ring.key);
     this.#silent.set(ring.key, silent);
-    if (before === undefined || !ring.isJoined) return silent.size;
+    if (before === undefined || !isJournaled(ring)) return silent.size;
     for (const entry of silenceEntries(ring, before, silent, unixMs))
       this.#member.cluster.journal.add(entry);
     return silent.size;
   }
+}
+
+/** Rings that only list processes would repeat the events of their members, and push others out of the journal. */
+function isJournaled({ isJoined, rules }: RingWatch): boolean {
+  return isJoined || (rules.product !== undefined && rules.strategy.value !== 'list');
 }
 
 function sample(ring: RingWatch, unhealthy: number, unixMs: number): void {

@@ -51,16 +51,13 @@ describe('a single binary behind a Service', () => {
     expect(await states(cluster)).toBe('work work');
   });
 
-  test.each([HANGS, 503])(
-    'fails if it says %s from the start, and never counted as working',
-    async (answer) => {
-      await using cluster = await singleBinary(answer);
-      const { queries } = await get(cluster, '/verdicts');
-      expect(queries.map(({ state }) => state)).toEqual(['fail']);
-    },
-  );
+  test('fails if it says 503 from the start, and never counted as working', async () => {
+    await using cluster = await singleBinary(503);
+    const { queries } = await get(cluster, '/verdicts');
+    expect(queries.map(({ state }) => state)).toEqual(['fail']);
+  });
 
-  test.each([NO_CONNECTION, 'ECONNREFUSED', 404, 302])(
+  test.each([HANGS, NO_CONNECTION, 'ECONNREFUSED', 404, 302])(
     'is judged by gossip if it always said %s, with a note',
     async (answer) => {
       await using cluster = await singleBinary(answer);
@@ -313,4 +310,16 @@ test('-product.ring-labels gives ring series the name that the product uses', as
     names.push(['segment-writer-ring', 'segment-writer'].filter(has));
   }
   expect(names).toEqual([['segment-writer-ring'], ['segment-writer']]);
+});
+
+test('pods that have never answered are unknown, as when a sidecar accepts probes that a network policy drops', async () => {
+  await using chart = await ChartV2.install();
+  const { cluster } = chart;
+  for (const process of cluster.processes.values()) process.answer = HANGS;
+  cluster.askPod = () => HANGS;
+  await cluster.observe({ flags: ['-product.behind-service=true'] });
+  await cluster.runFor(60_000);
+  expect(await states(cluster)).toBe('work unknown');
+  const { writes, queries } = await get(cluster, '/verdicts');
+  expect([...writes, ...queries].map(({ state }) => state)).not.toContain('fail');
 });

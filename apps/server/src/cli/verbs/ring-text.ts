@@ -11,6 +11,7 @@ import {
   findingsOf,
   IF_LOST,
   ifDownWords,
+  keyUse,
   limitWords,
   lostWords,
   podWords,
@@ -128,7 +129,7 @@ function keysLine(cluster: ClusterView, hedge: string): string | undefined {
     ...(enough > 0
       ? [`${percent(enough)} have ${replicaWords(ring, cluster)} replicas healthy`]
       : []),
-    ...(lost > 0 ? [`${percent(lost)} cannot be written`] : []),
+    ...(lost > 0 ? [`${percent(lost)} cannot be ${keyUse(ring)}`] : []),
   ];
   return shares.length > 0
     ? `Keys${hedge}: ${shares.join(', ')}. A key needs ${count(ring.needed, 'replica')}.`

@@ -70,7 +70,7 @@ export type SettingSource = Setting['source'];
 
 const triedAddressSchema = z.object({ address: z.string(), error: z.string() });
 
-const issueSchema = z
+export const issueSchema = z
   .object({
     kind: z
       .enum([
@@ -261,7 +261,17 @@ const productSchema = z
       .optional()
       .describe('The URLs of -product.config whose configuration this node still lacks.'),
     unavailable: z
-      .array(z.object({ ring: z.string(), id: z.string(), trouble: z.string() }))
+      .array(
+        z.object({
+          ring: z.string(),
+          id: z.string(),
+          trouble: z.string(),
+          hasStopped: z
+            .boolean()
+            .optional()
+            .describe('It is in the ring, but its process seems to be gone.'),
+        }),
+      )
       .describe('Instances that hold data and cannot be relied on. They keep the gate closed.'),
   })
   .describe('The verdict on all rings together. It is the same whichever ring is asked for.')
@@ -289,6 +299,7 @@ export const clusterSchema = z
       strategy: strategySchema.optional(),
       partitions: z.string().optional().describe('Key of the partition ring that it owns.'),
       writesToAny: z.boolean().optional().describe('A write tries one instance after another.'),
+      takesWrites: z.boolean().optional().describe('False if no write of its product passes it.'),
       settings: z.array(settingSchema).optional().describe('What it is judged by, with sources.'),
       version: z.string().describe('Changes with the tokens; the ETag of /tokens without quotes.'),
     }),

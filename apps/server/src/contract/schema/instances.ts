@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { issueSchema } from './cluster.ts';
 import { count, type Described, share, unixMs } from './common.ts';
 
 // ---- GET /members, GET /instances?ring=&at=, GET /instances/<id>?ring= ----
@@ -74,7 +75,10 @@ export const instancesSchema = z
   .meta({ id: 'Instances' });
 
 export const instanceDetailsSchema = instanceSchema
-  .extend({ heartbeats: z.array(unixMs).describe('When the latest ones arrived, oldest first.') })
+  .extend({
+    heartbeats: z.array(unixMs).describe('When the latest ones arrived, oldest first.'),
+    issue: issueSchema.optional().describe('What is wrong with this instance alone.'),
+  })
   .meta({ id: 'InstanceDetails' });
 export type InstanceDetails = Described<typeof instanceDetailsSchema>;
 
