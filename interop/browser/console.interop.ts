@@ -14,6 +14,7 @@ import { eventually } from '../harness/eventually.ts';
 import { type GoMember, MixedCluster } from '../harness/mixed-cluster.ts';
 import { freePort } from '../harness/ports.ts';
 import type { TsNode } from '../harness/ts-node.ts';
+import { type } from './keyboard.ts';
 
 const VIEWS = [
   '',
@@ -167,7 +168,7 @@ describe('the console of three Go members and three of ours', () => {
     const { page } = await open('ring');
     const sets = await goMember(0).peer.lookup({ keys: Object.values(HASHES), op: 'Write' });
     for (const [i, key] of Object.keys(HASHES).entries()) {
-      await page.getByLabel('Who holds this key?').fill(key);
+      await type(page.getByLabel('Who holds this key?'), key);
       await page.keyboard.press('Enter');
       await expect
         .poll(() => page.locator('.walk a').allTextContents(), SOON)

@@ -8,6 +8,7 @@ import { beforeAll, expect, test } from 'vitest';
 import { Browser } from '../harness/browser.ts';
 import { BUILD_LIMIT_MS, serverMain } from '../harness/build.ts';
 import { ManagedProcess } from '../harness/managed-process.ts';
+import { type } from './keyboard.ts';
 
 const SOON = { timeout: 60_000 };
 const secret = randomBytes(32).toString('hex');
@@ -61,15 +62,19 @@ test.each([
     .toEqual([markup, 'a', ' failing', expect.stringContaining(markup)]);
   await page.getByRole('link', { name: 'Next' }).click();
   await expect.poll(cells, SOON).toContain('site-49');
-  await page.getByLabel('Find a key, worker or state').pressSequentially('site-987');
+  await page.getByLabel('Find a key, worker or state').pressSequentially('SITE-987');
   await expect.poll(cells, SOON).toEqual(['site-987', 'a', ' returned', '']);
+  await page.goto(`${url}/ui/?task=site-99&skip=500`);
+  await page.getByText('101 to 110 of 110').waitFor();
+  await page.keyboard.type('gw');
+  await page.getByRole('heading', { name: /^About 5000 of 10.000 tasks move/ }).waitFor();
   await page.getByRole('link', { name: 'Replicas' }).click();
   await page.getByRole('heading', { name: '1 instance cannot hold 3 replicas' }).waitFor();
 
   await page.goto(`${url}/ui/values`);
-  await page.getByLabel('Key', { exact: true }).fill('sites/docs');
+  await type(page.getByLabel('Key', { exact: true }), 'sites/docs');
   for (const depth of [1, 2]) {
-    await page.getByLabel('Value, as JSON').fill(JSON.stringify({ depth }));
+    await type(page.getByLabel('Value, as JSON'), JSON.stringify({ depth }));
     await page.getByRole('button', { name: 'Save' }).click();
     await expect.poll(() => kv.values().get('sites/docs'), SOON).toEqual({ depth });
     await page.getByRole('button', { name: 'Delete' }).waitFor();

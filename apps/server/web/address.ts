@@ -10,7 +10,9 @@ export interface Address {
   readonly choices: URLSearchParams;
 }
 
-const current = signal(readAddress());
+const current = signal(readAddress(location.href));
+let currentHref = location.href;
+let mayLeave = (_next: Address): boolean => true;
 
 export const address: ReadonlySignal<Address> = current;
 
@@ -39,16 +41,23 @@ export function instanceLink(id: string): string {
 
 /** Goes to a view. With `replace` the back button does not come back to the present one. */
 export function goTo(href: string, { replace = false }: { readonly replace?: boolean } = {}): void {
+  if (!mayLeave(readAddress(href))) return;
   const before = current.value.path.join('/');
   history[replace ? 'replaceState' : 'pushState'](undefined, '', href);
-  current.value = readAddress();
+  arrive();
   if (current.value.path.join('/') !== before) scrollTo(0, 0);
+}
+
+/** Sets what decides whether the page may go to another address. */
+export function askBeforeLeaving(ask: (next: Address) => boolean): void {
+  mayLeave = ask;
 }
 
 /** Follows links within the console without loading the page anew. */
 export function followAddress(): void {
   addEventListener('popstate', () => {
-    current.value = readAddress();
+    if (mayLeave(readAddress(location.href))) arrive();
+    else history.pushState(undefined, '', currentHref);
   });
   addEventListener('click', (event) => {
     const isPlain = event.button === 0 && !event.metaKey && !event.ctrlKey && !event.shiftKey;
@@ -60,8 +69,13 @@ export function followAddress(): void {
   });
 }
 
-function readAddress(): Address {
-  const { pathname, search } = location;
+function arrive(): void {
+  currentHref = location.href;
+  current.value = readAddress(currentHref);
+}
+
+function readAddress(href: string): Address {
+  const { pathname, search } = new URL(href, location.href);
   const path = pathname
     .slice(ROOT.length)
     .split('/')

@@ -7,8 +7,10 @@ import { tasks } from './data/tasks.ts';
 import { toneOf } from './model/condition.ts';
 import { iconTone } from './model/tones.ts';
 import { verdictOf } from './model/verdict.ts';
+import { ForgetQuestion } from './parts/forget-button.tsx';
 import { Header } from './parts/header.tsx';
 import { Problem } from './parts/problem.tsx';
+import { ReplacedWrites } from './parts/replaced-writes.tsx';
 import { StatusLine } from './parts/status-line.tsx';
 import { hideTip, Tooltip } from './parts/tooltip.tsx';
 import { ROOT } from './root.ts';
@@ -19,6 +21,7 @@ export function App(): JSX.Element {
   const { path } = address.value;
   const { title, Page } = viewOf(path);
   const now = live.snapshot.value;
+  const shown = live.isChosen.value ? now : undefined;
   const problem = live.problem.value;
   const isOffered = VIEWS.map(
     (view) => view.path === path[0] || now === undefined || (view.isOffered?.(now.cluster) ?? true),
@@ -33,11 +36,13 @@ export function App(): JSX.Element {
       </a>
       <Header views={views} />
       <main id="main" tabIndex={-1}>
+        <ReplacedWrites />
         {problem !== undefined && <Problem problem={problem} />}
-        {problem === undefined && now === undefined && <p class="waiting">Asking the node …</p>}
-        {problem === undefined && now !== undefined && <Page snapshot={now} />}
+        {problem === undefined && shown === undefined && <p class="waiting">Asking the node …</p>}
+        {problem === undefined && shown !== undefined && <Page snapshot={shown} />}
       </main>
       {now !== undefined && <Footer self={now.cluster.self} />}
+      <ForgetQuestion />
       <Tooltip />
       <StatusLine />
     </>

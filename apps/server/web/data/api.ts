@@ -2,9 +2,10 @@ import { type Signal, signal } from '@preact/signals';
 import type { Problem } from '../../src/contract/schema/common.ts';
 import { decodeTokens, type TokenTable } from '../../src/verdicts/plan/token-table.ts';
 import { ROOT } from '../root.ts';
+import { authorization } from './authorization.ts';
 
 /** The node refused a request or could not answer it. */
-export class ApiError extends Error {
+class ApiError extends Error {
   readonly problem: Problem;
 
   constructor(problem: Problem) {
@@ -15,78 +16,77 @@ export class ApiError extends Error {
 
 type Query = Readonly<Record<string, string | number | undefined>>;
 
-/** Reads JSON from the API. @throws {ApiError} */
-export async function read<T>(path: string, query: Query = {}, signal?: AbortSignal): Promise<T> {
-  return await answerOf(await open(urlOf(path, query), signal));
-}
-
-/** Starts to read an answer, with the admin token if there is one. @throws {ApiError} */
-export async function open(url: string, signal?: AbortSignal): Promise<Response> {
-  const token = adminToken.peek();
-  const headers = new Headers(token === '' ? [] : [['authorization', `Bearer ${token}`]]);
-  return await request(url, { headers, signal: signal ?? null });
-}
-
-/** Whether the node wants its admin token for a request. */
-export function needsToken(error: unknown): boolean {
-  return error instanceof ApiError && error.problem.status === 401;
-}
-
-/** Keeps a token for all further requests, if the node takes it. @throws {ApiError} */
-export async function unlock(token: string): Promise<void> {
-  await request(urlOf('status/config/diff'), { headers: { authorization: `Bearer ${token}` } });
-  adminToken.value = token;
-}
-
+const READ_LIMIT_MS = 30_000;
 /** A change that the browser has not sent by then never will be, so it cannot replace a newer one later. */
-const REQUEST_LIMIT_MS = 10_000;
+const CHANGE_LIMIT_MS = 10_000;
+/** What a reverse proxy answers for a node that it cannot reach. */
+const GATEWAY_STATUSES = [502, 503, 504];
+
+const NO_ANSWER: Problem = {
+  type: 'about:blank',
+  title: 'No answer',
+  status: 0,
+  detail: 'The node does not answer.',
+  next: '',
+};
 
 /** The last token that the node has taken. It is gone when the page is closed. */
 export const adminToken: Signal<string> = signal('');
 
-/**
- * Asks the node to change something.
- * @param token what is in the file of `-server.admin-token-file`. Default: the one that the node took last.
- * @throws {ApiError}
- */
-export async function send<T>(path: string, body: unknown, token = adminToken.peek()): Promise<T> {
-  return await change('POST', path, JSON.stringify(body), token);
+/** Why a request of this module has failed. */
+export function problemIn(error: unknown): Problem {
+  return error instanceof ApiError ? error.problem : NO_ANSWER;
 }
 
-/** As {@link send}, with any method and a body that is JSON already. @throws {ApiError} */
-export async function change<T>(
-  method: 'POST' | 'PUT' | 'DELETE',
-  path: string,
-  body: string | undefined,
-  token = adminToken.peek(),
-): Promise<T> {
-  const headers = new Headers({ 'content-type': 'application/json' });
-  if (token !== '') headers.set('authorization', `Bearer ${token}`);
-  const init = {
-    method,
-    headers,
-    body: body ?? null,
-    signal: AbortSignal.timeout(REQUEST_LIMIT_MS),
-  };
-  const response = await request(urlOf(path), init).catch((error: unknown) => {
-    if (error instanceof ApiError) throw error;
-    throw new ApiError({
-      type: 'about:blank',
-      title: 'No answer',
-      status: 0,
-      detail: 'The node did not answer, so the change may not have been made.',
-      next: 'Check it, and try again.',
-    });
-  });
-  adminToken.value = token;
-  return await answerOf(response);
+/** Whether the node has said nothing, as opposed to refusing. */
+export function isNoAnswer({ status }: Problem): boolean {
+  return status === NO_ANSWER.status;
 }
 
-/** Reads the tokens of a ring. @throws {ApiError} */
+/** Whether the node wants its admin token for a request. */
+export function needsToken(problem: Problem | undefined): boolean {
+  return problem?.status === 401;
+}
+
+/** Reads JSON from the API. */
+export async function read<T>(path: string, query: Query = {}, signal?: AbortSignal): Promise<T> {
+  return await (await get(urlOf(path, query), signal)).json();
+}
+
+/** Reads the tokens of a ring. */
 export async function readTokens(query: Query, signal?: AbortSignal): Promise<TokenTable> {
-  const response = await request(urlOf('tokens', query), signal && { signal });
+  const response = await get(urlOf('tokens', query), signal);
   const version = (response.headers.get('etag') ?? '').replaceAll(/^W\/|"/g, '');
   return { version, ...decodeTokens(await response.arrayBuffer()) };
+}
+
+/** Keeps a token for all further requests, if the node takes it. */
+export async function unlock(token: string): Promise<void> {
+  await get(urlOf('status/config/diff'), undefined, token);
+  adminToken.value = token;
+}
+
+/** A request that changes something. */
+export interface Change {
+  readonly method: 'POST' | 'PUT' | 'DELETE';
+  readonly url: string;
+  /** JSON. */
+  readonly body?: string | undefined;
+}
+
+/** Asks the node to change something, and keeps the token if the node takes it. */
+export async function change<T>({ method, url, body }: Change, token: string): Promise<T> {
+  const headers = { 'content-type': 'application/json', ...authorization(token) };
+  const signal = AbortSignal.timeout(CHANGE_LIMIT_MS);
+  try {
+    const answer: T = await (await request(url, { method, headers, body, signal })).json();
+    adminToken.value = token;
+    return answer;
+  } catch (error) {
+    if (!isNoAnswer(problemIn(error))) throw error;
+    const detail = 'The node did not answer, so the change may not have been made.';
+    throw new ApiError({ ...NO_ANSWER, detail, next: 'Check it, and try again.' });
+  }
 }
 
 /** The address of an answer of the API. */
@@ -99,20 +99,26 @@ export function urlOf(path: string, query: Query = {}): string {
   return `${ROOT}api/v1/${path}${text === '' ? '' : `?${text}`}`;
 }
 
-async function request(url: string, init: RequestInit = {}): Promise<Response> {
+function get(url: string, stop?: AbortSignal, token = adminToken.peek()): Promise<Response> {
+  const limit = AbortSignal.timeout(READ_LIMIT_MS);
+  const signal = stop === undefined ? limit : AbortSignal.any([stop, limit]);
+  return request(url, { headers: authorization(token), signal });
+}
+
+async function request(url: string, init: RequestInit): Promise<Response> {
   const response = await fetch(url, init);
   if (response.ok) return response;
   throw new ApiError(await problemOf(response));
 }
 
-async function answerOf<T>(response: Response): Promise<T> {
-  return await response.json();
-}
-
-/** Not every refusal is a problem document: the guard of changes answers with text. */
+/** The node answers with a problem document or with plain text. Anything else comes from a proxy. */
 async function problemOf(response: Response): Promise<Problem> {
-  const { status } = response;
-  const text = await response.text();
-  if (response.headers.get('content-type')?.includes('json')) return JSON.parse(text);
-  return { type: 'about:blank', title: 'The node refused', status, detail: text.trim(), next: '' };
+  const { status, headers } = response;
+  const type = headers.get('content-type') ?? '';
+  if (type.startsWith('application/problem+json')) return await response.json();
+  if (GATEWAY_STATUSES.includes(status)) return NO_ANSWER;
+  const detail = type.startsWith('text/plain')
+    ? (await response.text()).trim()
+    : `A proxy in front of the node answered with status ${status}.`;
+  return { type: 'about:blank', title: 'The request was refused', status, detail, next: '' };
 }

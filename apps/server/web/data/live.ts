@@ -3,7 +3,7 @@ import type { Problem } from '../../src/contract/schema/common.ts';
 import type { EventData } from '../../src/contract/schema/events.ts';
 import type { JournalView } from '../../src/contract/schema/history.ts';
 import { chosenRing } from '../address.ts';
-import { ApiError, read, urlOf } from './api.ts';
+import { isNoAnswer, problemIn, read, urlOf } from './api.ts';
 import { readSnapshot, type Snapshot } from './snapshot.ts';
 import { readStream } from './stream.ts';
 
@@ -14,6 +14,12 @@ const RETRY_MS = 2000;
 const MAX_ENTRIES = 2000;
 
 const snapshot = signal<Snapshot | undefined>(undefined);
+/** What was chosen when {@link snapshot} was read. */
+const readFor = signal<{ readonly ring: string | undefined } | undefined>(undefined);
+const isChosen = computed(
+  () => readFor.value !== undefined && readFor.value.ring === chosenRing.value,
+);
+const ringName = computed(() => snapshot.value?.cluster.ring.name);
 const journal = signal<JournalView | undefined>(undefined);
 const problem = signal<Problem | undefined>(undefined);
 const beats = signal<readonly string[]>([]);
@@ -23,7 +29,11 @@ const clock = signal({ now: Date.now(), heardAt: Date.now() });
 export const live: {
   /** The chosen ring now; undefined until the first answer. */
   readonly snapshot: ReadonlySignal<Snapshot | undefined>;
+  /** False while {@link snapshot} is still that of the ring chosen before. */
+  readonly isChosen: ReadonlySignal<boolean>;
   readonly journal: ReadonlySignal<JournalView | undefined>;
+  /** The journal without what happened in other rings, the newest first. */
+  readonly ringEntries: ReadonlySignal<JournalView['entries']>;
   /** Why the node cannot answer at all, for example because it knows no such ring. */
   readonly problem: ReadonlySignal<Problem | undefined>;
   /** The instances whose heartbeats arrived within the last second. */
@@ -34,7 +44,11 @@ export const live: {
   readonly silentSince: ReadonlySignal<number | undefined>;
 } = {
   snapshot,
+  isChosen,
   journal,
+  ringEntries: computed(() =>
+    (journal.value?.entries ?? []).filter(({ ring = ringName.value }) => ring === ringName.value),
+  ),
   problem,
   beats,
   now: computed(() => clock.value.now),
@@ -71,6 +85,8 @@ export function follow(): void {
   effect(() => {
     const ring = chosenRing.value;
     const stop = new AbortController();
+    heartbeats.clear();
+    problem.value = undefined;
     followRing(ring, stop.signal);
     return () => stop.abort();
   });
@@ -117,7 +133,7 @@ function followRing(ring: string | undefined, signal: AbortSignal): void {
     if (known === undefined) return;
     journal.value = { ...known, entries: [entry, ...known.entries.slice(0, MAX_ENTRIES - 1)] };
   });
-  readStream(urlOf('events', { ring }), handlers, signal);
+  readStream({ url: urlOf('events', { ring }) }, handlers, signal);
 }
 
 async function readEverything(
@@ -130,18 +146,23 @@ async function readEverything(
   changedDuringRead = changes;
   try {
     const [now, story] = await Promise.all([
-      readSnapshot({ ring }, snapshot.peek()?.tokens, signal),
+      // Two rings can have tokens of the same version.
+      readSnapshot({ ring }, isChosen.peek() ? snapshot.peek()?.tokens : undefined, signal),
       read<JournalView>('journal', { limit: MAX_ENTRIES }, signal),
     ]);
+    if (signal.aborted) return;
     batch(() => {
       heard(now.cluster.now);
+      readFor.value = { ring };
       snapshot.value = changes.reduce((before, next) => next(before), now);
       journal.value = story;
       problem.value = undefined;
     });
   } catch (error) {
     if (signal.aborted) return;
-    if (error instanceof ApiError) problem.value = error.problem;
+    // While the node is silent, its last state stays, and the bar at the top says so.
+    const reason = problemIn(error);
+    if (!(isNoAnswer(reason) && isChosen.peek())) problem.value = reason;
     setTimeout(retry, RETRY_MS);
   } finally {
     if (changedDuringRead === changes) changedDuringRead = undefined;
@@ -150,7 +171,7 @@ async function readEverything(
 
 function change(next: Change): void {
   changedDuringRead?.push(next);
-  if (snapshot.value !== undefined) snapshot.value = next(snapshot.value);
+  if (snapshot.value !== undefined && isChosen.value) snapshot.value = next(snapshot.value);
 }
 
 /** @param nodeNow what the clock of the node says. */

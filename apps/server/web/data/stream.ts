@@ -1,4 +1,4 @@
-import { addReader, type StreamEvent } from './stream-hub.ts';
+import { addReader, type StreamEvent, type Subscription } from './stream-hub.ts';
 
 /** Undefined if the browser has none, or it cannot start. This tab then has its own connections. */
 let worker = startWorker();
@@ -8,11 +8,11 @@ let worker = startWorker();
  * which `open` reports. After an `error` it is opened again.
  */
 export function readStream(
-  url: string,
+  source: Omit<Subscription, 'types'>,
   handlers: Readonly<Record<string, (data: string) => void>>,
   signal: AbortSignal,
 ): void {
-  const subscription = { url, types: Object.keys(handlers) };
+  const subscription = { ...source, types: Object.keys(handlers) };
   let port: MessagePort | undefined;
   const stop = (): void => {
     if (port === undefined) return;

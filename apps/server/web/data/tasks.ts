@@ -1,7 +1,8 @@
 import { computed, effect, type ReadonlySignal, signal } from '@preact/signals';
+import type { Problem } from '../../src/contract/schema/common.ts';
 import type { TasksView } from '../../src/contract/schema/tasks.ts';
-import { address, chosenRing } from '../address.ts';
-import { ApiError, needsToken, read } from './api.ts';
+import { address, chosenRing, goTo, linkTo } from '../address.ts';
+import { adminToken, problemIn, read } from './api.ts';
 import { live } from './live.ts';
 
 export const TASKS_PER_PAGE = 50;
@@ -11,14 +12,13 @@ interface Answer {
   readonly ring: string;
   readonly view: TasksView | undefined;
   /** Why the last request has failed. */
-  readonly problem?: string;
-  readonly isLocked?: boolean;
+  readonly problem?: Problem;
 }
 
 const answer = signal<Answer | undefined>(undefined);
 /** The ring to ask about. A Grafana product has no tasks. */
 const ring = computed(() => {
-  const cluster = live.snapshot.value?.cluster;
+  const cluster = live.isChosen.value ? live.snapshot.value?.cluster : undefined;
   return cluster?.product?.name === undefined ? cluster?.ring.name : undefined;
 });
 const current = computed(() => (answer.value?.ring === ring.value ? answer.value : undefined));
@@ -27,16 +27,13 @@ const current = computed(() => (answer.value?.ring === ring.value ? answer.value
 export const tasks: {
   /** `undefined` for a ring without tasks. */
   readonly view: ReadonlySignal<TasksView | undefined>;
-  readonly problem: ReadonlySignal<string | undefined>;
-  /** Whether the node wants its admin token for them. */
-  readonly isLocked: ReadonlySignal<boolean>;
+  readonly problem: ReadonlySignal<Problem | undefined>;
   readonly isLoading: ReadonlySignal<boolean>;
   readonly search: ReadonlySignal<string>;
   readonly offset: ReadonlySignal<number>;
 } = {
   view: computed(() => (current.value?.view?.hasTasks ? current.value.view : undefined)),
   problem: computed(() => current.value?.problem),
-  isLocked: computed(() => current.value?.isLocked === true),
   isLoading: computed(() => ring.value !== undefined && current.value === undefined),
   search: computed(() => address.value.choices.get('task') ?? ''),
   offset: computed(() => Number(/^\d{1,9}$/.exec(address.value.choices.get('skip') ?? '') ?? 0)),
@@ -53,23 +50,28 @@ export function followTasks(): void {
     if (name === undefined || isHidden.value) return;
     const [search, offset] = [tasks.search.value, tasks.offset.value];
     const query = { ring: chosenRing.peek(), search, offset, limit: TASKS_PER_PAGE };
+    // Reading the token starts a new request as soon as it is entered.
+    void adminToken.value;
     const stop = new AbortController();
     const load = async (): Promise<void> => {
       try {
-        answer.value = { ring: name, view: await read<TasksView>('tasks', query, stop.signal) };
+        const view = await read<TasksView>('tasks', query, stop.signal);
+        answer.value = { ring: name, view };
+        if (offset > 0 && offset >= view.matches) showLastPage(view.matches);
       } catch (error) {
         if (stop.signal.aborted) return;
-        const problem = error instanceof ApiError ? error.message : 'The node does not answer.';
-        answer.value = {
-          ring: name,
-          view: current.peek()?.view,
-          problem,
-          isLocked: needsToken(error),
-        };
+        answer.value = { ring: name, view: current.peek()?.view, problem: problemIn(error) };
       }
       setTimeout(() => void load(), REFRESH_MS);
     };
     void load();
     return () => stop.abort();
   });
+}
+
+/** The list has shrunk below the page that is shown. */
+function showLastPage(matches: number): void {
+  const { path, choices } = address.peek();
+  const skip = Math.floor(Math.max(0, matches - 1) / TASKS_PER_PAGE) * TASKS_PER_PAGE || undefined;
+  goTo(linkTo(path.join('/'), { ...Object.fromEntries(choices), skip }), { replace: true });
 }

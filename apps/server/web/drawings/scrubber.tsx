@@ -11,9 +11,8 @@ const HEIGHT = 92;
 const BASE = 52;
 const TOP = 12;
 const MINUTE_MS = 60_000;
-const HOUR_MS = 60 * MINUTE_MS;
 /** Time between two labels below: the shortest with this room for each. */
-const TICK_MINUTES = [1, 5, 15, 30];
+const TICK_MINUTES = [1, 5, 15, 30, 60, 180, 360, 1440];
 const TICK_WIDTH = 70;
 /** What an arrow key moves. */
 const STEP_MS = 5000;
@@ -87,7 +86,7 @@ function Background({
   const tick =
     TICK_MINUTES.map((minutes) => minutes * MINUTE_MS).find(
       (ms) => ((to - from) / ms) * TICK_WIDTH < width,
-    ) ?? HOUR_MS;
+    ) ?? to - from;
   const first = Math.ceil(from / tick) * tick;
   const ticks = Array.from(
     { length: Math.max(0, Math.floor((to - first) / tick) + 1) },

@@ -7,6 +7,7 @@ import {
   type RingPlan,
   sharesOf,
 } from '../../src/verdicts/plan/ring-plan.ts';
+import { keyUse } from '../../src/verdicts/ring-words.ts';
 import type { Tone } from './condition.ts';
 import { isPartitioned } from './verdict.ts';
 
@@ -43,7 +44,10 @@ export function consequencesOf(
     reachability(forgotten, cluster),
     ...(cluster.ring.strategy === 'list'
       ? []
-      : [replicas(forgotten, { cluster, instances, plan }), leftovers(forgotten, cluster)]),
+      : [replicas(forgotten, { cluster, instances, plan })]),
+    ...(cluster.ring.strategy === 'list' || cluster.ring.takesWrites === false
+      ? []
+      : [leftovers(forgotten, cluster)]),
     {
       tone: 'ok',
       title: 'You can go back',
@@ -131,14 +135,14 @@ function replicas(
   if (lost > lostNow + VISIBLE) {
     return {
       tone: 'bad',
-      title: `${keyShare(lost)} of the keys could not be written any more`,
+      title: `${keyShare(lost)} of the keys could not be ${keyUse(cluster.ring)} any more`,
       text,
     };
   }
   if (lost < lostNow - VISIBLE) {
     return {
       tone: 'ok',
-      title: `${keyShare(lostNow - lost)} of the keys can be written again`,
+      title: `${keyShare(lostNow - lost)} of the keys can be ${keyUse(cluster.ring)} again`,
       text,
     };
   }

@@ -21,6 +21,8 @@ export interface Step {
   /** `2 of 3 ready`. */
   readonly summary: string;
   readonly pods: ComponentView['pods'];
+  /** What {@link podsOf} takes. Undefined for storage. */
+  readonly component: string | undefined;
   /** The ring that its processes register in. */
   readonly ring: string | undefined;
 }
@@ -66,18 +68,37 @@ export function stepsOf(
         tone: tone[part.state],
         summary: summaryOf(part, pods),
         pods,
+        component: name,
         ring: ring?.name,
       };
     });
   return [
     ...steps,
     ...STORAGE.filter((name) => notChecked.includes(name)).map(
-      (name): Step => ({ name, tone: 'move', summary: 'not checked', pods: [], ring: undefined }),
+      (name): Step => ({
+        name,
+        tone: 'move',
+        summary: 'not checked',
+        pods: [],
+        component: undefined,
+        ring: undefined,
+      }),
     ),
   ];
 }
 
-function podsOf({ services = [], components = [] }: ProductView, name: string): Step['pods'] {
+/** The troubled ones come first. */
+export const POD_TONES = { unready: 'warn', down: 'bad', unknown: 'move', ready: 'ok' } as const;
+
+/** Continues a sentence that begins with the name of a pod. */
+export function podWord({ state, trouble }: Step['pods'][number]): string {
+  return trouble ?? (state === 'ready' ? 'is ready' : 'was not asked');
+}
+
+export function podsOf(
+  { services = [], components = [] }: ProductView,
+  name: string,
+): Step['pods'] {
   const service = services.find((one) => one.name === name);
   if (service === undefined) return components.find((one) => one.name === name)?.pods ?? [];
   const missing = Math.max(0, service.expected - service.pods.length);
@@ -94,9 +115,14 @@ function podsOf({ services = [], components = [] }: ProductView, name: string): 
 
 function summaryOf({ state }: PartView, pods: Step['pods']): string {
   if (pods.length === 0) return { work: 'works', fail: 'fails', unknown: 'unknown' }[state];
-  if (pods.every((pod) => pod.state === 'unknown'))
-    return `${count(pods.length, 'pod')}, ${pods.some(({ trouble }) => trouble) ? 'no answer' : 'not asked'}`;
-  return `${pods.filter((pod) => pod.state === 'ready').length} of ${pods.length} ready`;
+  const having = (wanted: string): Step['pods'] => pods.filter((pod) => pod.state === wanted);
+  const [ready, unknown, down] = [having('ready'), having('unknown'), having('down')];
+  if (unknown.length === 0) return `${ready.length} of ${pods.length} ready`;
+  const why = unknown.some(({ trouble }) => trouble) ? 'no answer' : 'not asked';
+  if (unknown.length === pods.length) return `${count(pods.length, 'pod')}, ${why}`;
+  return unknown.length + down.length === pods.length
+    ? `${unknown.length} of ${pods.length} run, ${why}`
+    : `${ready.length} of ${pods.length} ready, ${unknown.length} unknown`;
 }
 
 /** Whether a ring's tokens or partitions decide which requests work. */
@@ -130,4 +156,9 @@ export function lastOutage(verdicts: VerdictsView, now: number): string | undefi
   if (last === undefined) return undefined;
   const { path, first, to } = last;
   return `The last outage ended ${duration(now - to)} ago: ${path} failed for ${duration(to - first.from)}, because ${reasonsOf(first.causes)}.`;
+}
+
+/** Whether a ring of a product is not its main one. Its page then leaves the verdict on the product to that of the main ring. */
+export function isSideRing({ ring, rings, product }: ClusterView): boolean {
+  return product?.name !== undefined && ring.name !== rings[0]?.name;
 }

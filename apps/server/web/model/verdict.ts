@@ -6,6 +6,7 @@ import {
   conflictOf,
   failureReasons,
   IF_LOST,
+  keyUse,
   lostWords,
   podWords,
   productFails,
@@ -174,9 +175,10 @@ function judge(cluster: Judged): Verdict {
       ? missingVerdict(missing, verdict.detail)
       : verdict;
   }
+  if (ring.takesWrites === false && lost > 0) return unservedVerdict(cluster);
   if (lost + enough + all === 0) {
     const headline = 'This ring has members but no keys';
-    const detail = `${count(total, 'instance')} registered, none with tokens. Nothing can be written yet.`;
+    const detail = `${count(total, 'instance')} registered, none with tokens. Nothing can be ${keyUse(ring)} yet.`;
     return { tone: 'move', word: 'No keys', headline, detail };
   }
   if (total < ring.needed) {
@@ -219,7 +221,7 @@ function judge(cluster: Judged): Verdict {
           tone: 'ok',
           word: 'Healthy',
           headline,
-          detail: 'Writes go to the next instance meanwhile.',
+          detail: `${ring.takesWrites === false ? 'Their keys' : 'Writes'} go to the next instance meanwhile.`,
         };
   }
   if (total < ring.rf) return tooSmall(total, 'instance', ring.rf);
@@ -230,6 +232,15 @@ function judge(cluster: Judged): Verdict {
   const detail =
     ring.rf === 1 ? 'Every key has its replica.' : `Every key has its ${ring.rf} replicas.`;
   return { tone: 'ok', word: 'Healthy', headline, detail };
+}
+
+/** For a ring that takes no writes. Unless queries need it, only background work waits. */
+function unservedVerdict({ keys: [lost], total, healthy, queries }: Judged): Verdict {
+  const headline = `${keyShare(lost)} of the keys have no healthy owner`;
+  const down = `${share(total - healthy, total)} ${isAre(total - healthy)} not healthy.`;
+  return queries === 'fail'
+    ? { tone: 'bad', word: 'Failing', headline: 'Queries fail', detail: `${down} ${headline}.` }
+    : { tone: 'warn', word: 'Degraded', headline, detail: `${down} The work on these keys waits.` };
 }
 
 function missingVerdict(ids: readonly string[], detail: string): Verdict {
@@ -246,7 +257,10 @@ function missingVerdict(ids: readonly string[], detail: string): Verdict {
 function ringTrouble(cluster: Judged): Verdict | undefined {
   if (cluster.keys[0] > 0) return undefined;
   if (cluster.queries === 'fail') {
-    const writes = cluster.ring.strategy === 'list' ? '' : ' Writes still work.';
+    const writes =
+      cluster.ring.strategy === 'list' || cluster.ring.takesWrites === false
+        ? ''
+        : ' Writes still work.';
     const detail = `They fail because ${queryFailure(cluster)}.${writes}`;
     return { tone: 'bad', word: 'Failing', headline: 'Queries fail', detail };
   }
@@ -347,7 +361,9 @@ function whyNoMore(cluster: ClusterView): string {
   const { zones, instances, otherwiseLost, unknown } = safeToRestart;
   if (unknown !== undefined) return '';
   const lostKeys = otherwiseLost >= 1 ? 'every key' : `${keyShare(otherwiseLost)} of the keys`;
-  const loss = otherwiseLost > 0 ? `would stop writes for ${lostKeys}` : 'could make requests fail';
+  const work = ring.takesWrites === false ? 'work' : 'writes';
+  const loss =
+    otherwiseLost > 0 ? `would stop ${work} for ${lostKeys}` : 'could make requests fail';
   if (zones.length > 0)
     return zones.length < ring.zones.length ? `. Losing another zone ${loss}` : '';
   const fails = keys[0] > 0 || queries === 'fail' || healthy === 0 || productFails(product);
@@ -357,7 +373,7 @@ function whyNoMore(cluster: ClusterView): string {
     return ', until all instances are back';
   // With zones, the share is that of losing a whole one.
   const isOfZone = ring.zoneAware && ring.zones.length > 1 && otherwiseLost > 0;
-  return `. One more instance down ${isOfZone ? 'would stop writes for some keys' : loss}`;
+  return `. One more instance down ${isOfZone ? `would stop ${work} for some keys` : loss}`;
 }
 
 /** Whether this node has lost the others, so that it does not know how they are. */

@@ -90,18 +90,19 @@ function useShortcuts(views: readonly Place[], openSearch: () => void): void {
       // A dialog that has just closed keeps the focus until the next frame.
       const isTyping =
         target instanceof Element &&
-        target.closest('input, select, dialog') !== null &&
+        target.closest('input, textarea, select, dialog') !== null &&
         target.closest('dialog:not([open])') === null;
-      if (isTyping || event.ctrlKey || event.altKey) return;
+      const isSecond = event.timeStamp - wentAt < SECOND_KEY_MS;
+      wentAt = Number.NEGATIVE_INFINITY;
+      if (isTyping || event.ctrlKey || event.altKey || (event.metaKey && key !== 'k')) return;
       if (key === '/' || (event.metaKey && key === 'k')) {
         event.preventDefault();
         openSearch();
       } else if (key === 'g') {
         wentAt = event.timeStamp;
-      } else if (event.timeStamp - wentAt < SECOND_KEY_MS) {
+      } else if (isSecond) {
         const view = views.find((one) => one.key === key);
         if (view !== undefined) goTo(linkTo(view.path));
-        wentAt = Number.NEGATIVE_INFINITY;
       }
     };
     addEventListener('keydown', onKeyDown);

@@ -1,4 +1,4 @@
-import type { JSX } from 'preact';
+import type { ComponentChildren, JSX } from 'preact';
 import { useEffect } from 'preact/hooks';
 import { issueAdvice, issueCause, issueTitle } from '../../src/contract/issue-words.ts';
 import type { Issue } from '../../src/contract/schema/cluster.ts';
@@ -6,6 +6,7 @@ import { instanceLink, linkTo } from '../address.ts';
 import { live } from '../data/live.ts';
 import { rangeOf } from '../model/journal.ts';
 import { ownNetwork } from '../model/network.ts';
+import { ActionBox } from './action-box.tsx';
 import { Ago } from './ago.tsx';
 import { ForgetButton } from './forget-button.tsx';
 import { Icon } from './icon.tsx';
@@ -32,6 +33,7 @@ export function IssueRow({
     : 'bad';
   const network =
     issue.kind === 'drift' ? undefined : ownNetwork(ids, live.snapshot.value?.instances ?? []);
+  const action = live.snapshot.value?.cluster.action;
   const href = ids.length === 1 ? instanceLink(first) : linkTo('members', { f: 'bad' });
   return (
     <article class="issue" onMouseEnter={() => onPoint?.(ids)} onMouseLeave={() => onPoint?.([])}>
@@ -86,11 +88,14 @@ export function IssueRow({
             ))}
           </dl>
         )}
-        {isHere && (
-          <p>
-            <b>{issueAdvice(issue, live.snapshot.value?.cluster.action)}</b>
-          </p>
-        )}
+        {isHere &&
+          (action?.ids.length === 1 && action.ids[0] === first ? (
+            <ActionBox action={action} />
+          ) : (
+            <p>
+              <b>{issueAdvice(issue)}</b>
+            </p>
+          ))}
       </div>
       {!isHere && (
         <div class="row">
@@ -111,7 +116,10 @@ export function FindingRow({
   tone,
   title,
   text,
+  children,
 }: {
+  /** Its buttons. */
+  readonly children?: ComponentChildren;
   readonly tone: 'warn' | 'bad';
   readonly title: string;
   readonly text?: string;
@@ -123,6 +131,7 @@ export function FindingRow({
         <h3>{title}</h3>
         {text !== undefined && <p>{text}</p>}
       </div>
+      {children !== undefined && <div class="row">{children}</div>}
     </article>
   );
 }

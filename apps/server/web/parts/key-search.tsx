@@ -1,13 +1,14 @@
 import type { JSX } from 'preact';
-import { useState } from 'preact/hooks';
+import { useLayoutEffect, useState } from 'preact/hooks';
 import { count, hex } from '../../src/contract/format.ts';
 import type { OwnersView } from '../../src/contract/schema/owners.ts';
+import { keyUse, named } from '../../src/verdicts/ring-words.ts';
 import { address, goTo, instanceLink, linkTo } from '../address.ts';
 import type { DrawnRing } from '../data/ring-plan.ts';
 import type { Snapshot } from '../data/snapshot.ts';
 import { tasks } from '../data/tasks.ts';
 import { CloseUp } from '../drawings/close-up.tsx';
-import { conditionWord } from '../model/condition.ts';
+import { conditionWord, toneOf } from '../model/condition.ts';
 import { TOKEN_SPACE } from '../model/tracks.ts';
 import { Icon } from './icon.tsx';
 import { Assumed } from './settings.tsx';
@@ -33,11 +34,20 @@ interface KeySearchProps {
   readonly snapshot: Snapshot;
 }
 
+/** Whether the address names a token, as the page writes one, instead of a key. */
+export function asksForToken(): boolean {
+  const { choices } = address.value;
+  return /^0x[0-9a-f]{8}$/i.test(choices.get('key') ?? '') && choices.get('as') !== 'key';
+}
+
 /** The question "Who holds this key?" and its answer. */
 export function KeySearch(props: KeySearchProps): JSX.Element {
   const { text = '', owners, problem, drawn, lostAt, snapshot } = props;
   const [typed, type] = useState(text);
-  const [tenant, setTenant] = useState(address.value.choices.get('tenant') ?? '');
+  const askedTenant = address.value.choices.get('tenant') ?? '';
+  const [tenant, setTenant] = useState(askedTenant);
+  useLayoutEffect(() => type(text), [text]);
+  useLayoutEffect(() => setTenant(askedTenant), [askedTenant]);
   const hash = snapshot.cluster.ring.settings?.find(({ name }) => name === 'key hash')?.value ?? '';
   const example = EXAMPLE_OF[hash];
   const examples = example === undefined ? EXAMPLES : [example];
@@ -103,15 +113,26 @@ export function KeySearch(props: KeySearchProps): JSX.Element {
                 class="chip bad"
                 href={linkTo('ring', { key: hex(Math.floor(lostAt * TOKEN_SPACE)) })}
               >
-                one that cannot be written
+                one that cannot be {keyUse(snapshot.cluster.ring)}
               </a>
             )}
           </div>
           <p class="small mute hint">
-            Type a key as your clients send it, or a token.
+            Type a key as your clients send it, or a token as 0x and eight hex digits.
             {snapshot.cluster.partitions === undefined && ' Or click anywhere on the ring.'}
           </p>
         </>
+      )}
+      {asksForToken() && (
+        <p class="small mute hint">
+          This is read as a token.{' '}
+          <a
+            class="link"
+            href={linkTo('ring', { key: text, tenant: tenant || undefined, as: 'key' })}
+          >
+            Look it up as a key
+          </a>
+        </p>
       )}
       {problem !== undefined && (
         <p class="refusal" role="alert">
@@ -120,7 +141,7 @@ export function KeySearch(props: KeySearchProps): JSX.Element {
       )}
       {owners !== undefined && problem === undefined && (
         <div aria-live="polite">
-          <Answer owners={owners} zoneAware={snapshot.cluster.ring.zoneAware} />
+          <Answer owners={owners} snapshot={snapshot} />
           <Assumed text={owners.assumed} />
           <Assumed text={owners.note} />
           {drawn !== undefined && owners.partition === undefined && (
@@ -134,13 +155,20 @@ export function KeySearch(props: KeySearchProps): JSX.Element {
 }
 
 function Answer({
-  owners: { healthy, needed, walk, partition },
-  zoneAware,
+  owners: { healthy: inRing, needed, walk, partition },
+  snapshot: { cluster, instances },
 }: {
   readonly owners: OwnersView;
-  readonly zoneAware: boolean;
+  readonly snapshot: Snapshot;
 }): JSX.Element {
+  const { zoneAware } = cluster.ring;
   const total = walk.filter((step) => 'replica' in step).length;
+  // The ring goes by heartbeats, and so notices a dead process much later than gossip does.
+  const down = new Set(instances.filter((one) => toneOf(one) === 'bad').map(({ id }) => id));
+  const lost = walk.flatMap((step) =>
+    'replica' in step && step.healthy && down.has(step.id) ? step.id : [],
+  );
+  const healthy = inRing - lost.length;
   const works = healthy >= needed;
   // A stand-in makes the set of replicas larger, and so the majority that a write needs.
   const hasStandIn = walk.some((step) => 'skipped' in step && step.skipped === 'state');
@@ -157,13 +185,20 @@ function Answer({
             healthy === total &&
             `${all}${hasStandIn ? ', and all are needed while an instance joins or leaves' : ''}.`}
           {works && healthy < total && `Works: ${counted}`}
-          {!works && `Cannot be ${partition === undefined ? 'written' : 'read'}: ${counted}`}
+          {!works &&
+            `Cannot be ${partition === undefined ? keyUse(cluster.ring) : 'read'}: ${counted}`}
         </b>
       </p>
-      {!works && partition === undefined && (
+      {lost.length > 0 && (
+        <p class="small mute">
+          Gossip has lost {named(lost)}. The ring still names {lost.length === 1 ? 'it' : 'them'}{' '}
+          until the heartbeat timeout has passed.
+        </p>
+      )}
+      {inRing < needed && partition === undefined && (
         <p class="small mute">
           Clients see “at least {needed} live replicas required
-          {zoneAware && ' across different availability zones'}, could only find {healthy}”.
+          {zoneAware && ' across different availability zones'}, could only find {inRing}”.
         </p>
       )}
     </>
@@ -173,7 +208,7 @@ function Answer({
 const REASONS = {
   zone: (zone: string) => `${zone} has its replica`,
   same: () => 'has this key already',
-  state: (_zone: string, state: string) => `takes no writes while ${state}, the next one stands in`,
+  state: (_zone: string, state: string) => `is ${state}, so the next one stands in`,
 };
 
 /** The instances along the ring, from the key to its last replica. */
@@ -193,17 +228,21 @@ function Walk({
         .filter((step) => !hidden.has(step))
         .map((step) => {
           const instance = byId.get(step.id);
+          const tone = instance === undefined ? 'ok' : toneOf(instance);
           return 'replica' in step ? (
             <li key={step.id}>
-              <span class="step" data-healthy={step.healthy}>
+              <span class="step" data-healthy={step.healthy && tone !== 'bad'}>
                 {step.replica}
               </span>
               <div>
                 <a class="mono name link" href={instanceLink(step.id)}>
                   {step.id}
                 </a>
-                {!step.healthy && instance !== undefined && (
-                  <p class="bad">{conditionWord(instance)}, gets no writes</p>
+                {instance !== undefined && (!step.healthy || tone !== 'ok') && (
+                  <p class={step.healthy && tone !== 'bad' ? 'warn-text' : 'bad'}>
+                    {conditionWord(instance)}
+                    {!step.healthy && ', gets no requests'}
+                  </p>
                 )}
               </div>
               <span class="mono tiny faint wide-only">{hex(step.token)}</span>

@@ -5,7 +5,10 @@ import { read } from '../data/api.ts';
 import type { Snapshot } from '../data/snapshot.ts';
 import { useAnswer } from '../data/use-answer.ts';
 import type { Tone } from '../model/condition.ts';
+import { POD_TONES, podsOf, podWord } from '../model/paths.ts';
+import { Empty } from './empty.tsx';
 import { Icon } from './icon.tsx';
+import { Unanswered } from './unanswered.tsx';
 
 const REFRESH_MS = 3000;
 /** A member that is gone is listed this long. Each rollout leaves many behind. */
@@ -27,7 +30,7 @@ export function OtherMembers({
   readonly snapshot: Snapshot;
   readonly filter: string;
 }): JSX.Element {
-  const members = useAnswer('members', REFRESH_MS, (signal) =>
+  const { answer: members, problem } = useAnswer('members', REFRESH_MS, (signal) =>
     read<readonly MemberView[]>('members', {}, signal),
   );
   const inRing = new Set(instances.map(({ gossip }) => gossip?.name));
@@ -59,9 +62,33 @@ export function OtherMembers({
     name.toLowerCase().includes(filter) || addr.includes(filter);
   return (
     <>
+      {members === undefined && problem !== undefined && (
+        <Unanswered what="other members" problem={problem} />
+      )}
       <Rows title="Members outside this ring" rows={gossiping.filter(matches)} />
       <Rows title="Pods that do not gossip" rows={probed.filter(matches)} />
     </>
+  );
+}
+
+/** The pods of one component of a product. */
+export function ComponentPods({
+  snapshot: { cluster },
+  name,
+}: {
+  readonly snapshot: Snapshot;
+  readonly name: string;
+}): JSX.Element {
+  const pods = cluster.product === undefined ? [] : podsOf(cluster.product, name);
+  if (pods.length === 0) return <Empty title={name}>This node knows no pod that runs it.</Empty>;
+  const rows = pods.map(
+    (pod): Row => ({ name: pod.id, tone: POD_TONES[pod.state], state: podWord(pod), addr: '' }),
+  );
+  return (
+    <section class="grid">
+      <h1 class="sub">{name}</h1>
+      <Rows title="Pods" rows={rows} />
+    </section>
   );
 }
 
@@ -84,7 +111,7 @@ function Rows({
           <tr>
             <th>Name</th>
             <th>State</th>
-            <th class="wide-only">Address</th>
+            <th class="wide-only">{rows.some(({ addr }) => addr !== '') && 'Address'}</th>
           </tr>
         </thead>
         <tbody>

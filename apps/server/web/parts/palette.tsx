@@ -1,8 +1,11 @@
 import type { JSX, TargetedKeyboardEvent } from 'preact';
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
-import { goTo, instanceLink, linkTo } from '../address.ts';
+import type { InstanceView } from '../../src/contract/schema/instances.ts';
+import { goTo, linkTo } from '../address.ts';
+import { read } from '../data/api.ts';
 import { live } from '../data/live.ts';
 import { tasks } from '../data/tasks.ts';
+import { useAnswer } from '../data/use-answer.ts';
 import { conditionWord, toneOf } from '../model/condition.ts';
 import { Icon, type IconName } from './icon.tsx';
 
@@ -13,7 +16,11 @@ interface Choice {
   readonly icon?: IconName;
 }
 
+/** An instance with its ring; without one if that is the ring shown. */
+type Found = InstanceView & { readonly from?: string };
+
 const MAX_INSTANCES = 7;
+const REFRESH_MS = 5000;
 
 /** Finds an instance, the owner of any key, or a view. */
 export function Palette({
@@ -28,7 +35,9 @@ export function Palette({
   const [index, setIndex] = useState(0);
   // Before the next key arrives: it belongs to the search already.
   useLayoutEffect(() => dialog.current?.showModal(), []);
-  const choices = choicesFor(text.trim(), views);
+  const { answer: others = [] } = useAnswer('other rings', REFRESH_MS, readOtherRings);
+  const all = [...(live.snapshot.value?.instances ?? []), ...others];
+  const choices = choicesFor(text.trim(), views, all);
   const chosen = Math.min(index, choices.length - 1);
   const open = (choice: Choice | undefined): void => {
     if (choice === undefined) return;
@@ -41,7 +50,7 @@ export function Palette({
     else if (event.key === 'Enter') {
       // Who types fast presses Enter before the list has followed.
       const typed = event.currentTarget.value;
-      open(typed === text ? choices[chosen] : choicesFor(typed.trim(), views)[0]);
+      open(typed === text ? choices[chosen] : choicesFor(typed.trim(), views, all)[0]);
     } else return;
     event.preventDefault();
   };
@@ -85,22 +94,35 @@ export function Palette({
   );
 }
 
+async function readOtherRings(signal: AbortSignal): Promise<readonly Found[]> {
+  const { rings = [], ring } = live.snapshot.peek()?.cluster ?? {};
+  const lists = rings
+    .filter(({ name }) => name !== ring?.name)
+    .map(async ({ name }) => {
+      const instances = await read<readonly InstanceView[]>('instances', { ring: name }, signal);
+      return instances.map((one) => ({ ...one, from: name }));
+    });
+  return (await Promise.all(lists)).flat();
+}
+
 function choicesFor(
   text: string,
   views: readonly { readonly path: string; readonly title: string }[],
+  all: readonly Found[],
 ): readonly Choice[] {
   const wanted = text.toLowerCase();
-  const instances = (live.snapshot.value?.instances ?? [])
+  const instances = all
     .filter((one) =>
       wanted === ''
         ? toneOf(one) === 'bad'
         : one.id.toLowerCase().includes(wanted) || one.addr.includes(wanted),
     )
+    .sort((a, b) => Number(b.id === text) - Number(a.id === text))
     .slice(0, MAX_INSTANCES)
     .map((one) => ({
       text: one.id,
-      about: conditionWord(one),
-      href: instanceLink(one.id),
+      about: one.from === undefined ? conditionWord(one) : `${conditionWord(one)} in ${one.from}`,
+      href: linkTo(`members/${encodeURIComponent(one.id)}`, one.from ? { ring: one.from } : {}),
       icon: toneOf(one),
     }));
   const key: Choice = {

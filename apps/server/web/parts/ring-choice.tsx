@@ -1,18 +1,14 @@
 import type { JSX } from 'preact';
 import type { ClusterView } from '../../src/contract/schema/cluster.ts';
-import { address, goTo } from '../address.ts';
-import { ROOT } from '../root.ts';
+import { address, chosenRing, goTo, linkTo } from '../address.ts';
 
 /** Chooses the ring that all views show. */
 export function RingChoice({ cluster }: { readonly cluster: ClusterView }): JSX.Element {
   const { label, ring, rings } = cluster;
   const choose = (name: string): void => {
-    const choices = new URLSearchParams(address.value.choices);
     // What else is chosen belongs to the other ring.
-    for (const key of [...choices.keys()]) choices.delete(key);
-    if (name !== rings[0]?.name) choices.set('ring', name);
     const [view = ''] = address.value.path;
-    goTo(`${ROOT}ui/${view}${choices.size > 0 ? `?${choices}` : ''}`);
+    goTo(linkTo(view, { ring: name === rings[0]?.name ? undefined : name }));
   };
   return (
     <span class="where">
@@ -27,8 +23,12 @@ export function RingChoice({ cluster }: { readonly cluster: ClusterView }): JSX.
       ) : (
         <select
           aria-label="Ring"
-          value={ring.name}
-          onChange={(event) => choose(event.currentTarget.value)}
+          value={chosenRing.value ?? rings[0]?.name}
+          onChange={({ currentTarget }) => {
+            choose(currentTarget.value);
+            // The user may have chosen to stay with a draft.
+            currentTarget.value = chosenRing.value ?? rings[0]?.name ?? '';
+          }}
         >
           {rings.map(({ name }) => (
             <option key={name} value={name}>

@@ -1,6 +1,6 @@
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
-import { needsToken, unlock } from '../data/api.ts';
+import { needsToken, problemIn, unlock } from '../data/api.ts';
 
 /** Asks for the admin token, once the node has refused a read without it. */
 export function Unlock({ what }: { readonly what: string }): JSX.Element {
@@ -8,14 +8,14 @@ export function Unlock({ what }: { readonly what: string }): JSX.Element {
   const [problem, complain] = useState('');
   const submit = (event: Event): void => {
     event.preventDefault();
-    unlock(token.trim()).catch((error: unknown) =>
-      complain(
-        needsToken(error) ? 'The node does not take this token.' : 'The node does not answer.',
-      ),
-    );
+    unlock(token.trim()).catch((error: unknown) => {
+      const refusal = problemIn(error);
+      setToken('');
+      complain(needsToken(refusal) ? 'The node does not take this token.' : refusal.detail);
+    });
   };
   return (
-    <form class="card pad" onSubmit={submit}>
+    <form class="card pad unlock" onSubmit={submit}>
       <label class="small mute typed">
         This node shows {what} only with its token. It is in the file of{' '}
         <b class="mono">-server.admin-token-file</b>.

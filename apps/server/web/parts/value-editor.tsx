@@ -1,9 +1,16 @@
 import type { JSX } from 'preact';
-import { useEffect, useRef, useState } from 'preact/hooks';
-import { goTo, linkTo } from '../address.ts';
-import { ApiError, change } from '../data/api.ts';
+import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
+import { address, goTo, linkTo } from '../address.ts';
+import { problemIn } from '../data/api.ts';
+import { type Draft, discardDraft, draft, indented } from '../data/draft.ts';
+import { type Json, readValue, writeValue } from '../data/values.ts';
+import { CHANGES_AT } from '../root.ts';
+import { ConfirmDialog } from './confirm-dialog.tsx';
+import { hidesSpace, KeyName } from './key-name.tsx';
 import { announce } from './status-line.tsx';
-import { TokenField } from './token-field.tsx';
+import { useChange } from './use-change.tsx';
+
+export const KEY_FIELD = 'value-key';
 
 interface ValueEditorProps {
   /** The key; `undefined` for a new value. */
@@ -12,114 +19,177 @@ interface ValueEditorProps {
   readonly texts: ReadonlyMap<string, string>;
 }
 
+/** A write that waits for the user's consent. */
+interface Question {
+  readonly json: Json;
+  /** What the user sees, and so agrees to replace. */
+  readonly replaces: Json;
+}
+
 /** Sets or deletes one value. It follows the cluster's value until somebody types. */
 export function ValueEditor({ name, texts }: ValueEditorProps): JSX.Element {
-  const [key, setKey] = useState(name ?? '');
-  const [draft, setDraft] = useState<{
-    readonly text: string;
-    readonly base?: string | undefined;
-  }>();
-  const [isDeleting, setDeleting] = useState(false);
-  const [refusal, refuse] = useState('');
-  // Undefined until the node has asked for it.
-  const [token, setToken] = useState<string | undefined>();
-  const [isSending, setSending] = useState(false);
+  const key = draft.value?.key ?? name ?? '';
+  const [stored, reread] = useStored(key, texts.get(key));
+  const shown: Draft = draft.value ?? { key, text: indented(stored), base: stored };
+  const [question, ask] = useState<Question>();
+  const { submit, isSending, feedback } = useChange(name);
   const form = useRef<HTMLFormElement>(null);
-  useEffect(() => {
-    if (name !== undefined) form.current?.scrollIntoView({ block: 'nearest' });
+  useLayoutEffect(() => {
+    ask(undefined);
+    if (name === undefined || form.current?.contains(document.activeElement)) return;
+    // Otherwise the keyboard would have to pass all further rows of the list.
+    form.current?.focus({ preventScroll: true });
+    form.current?.scrollIntoView({ block: 'nearest' });
   }, [name]);
-  const stored = texts.get(key);
-  const base = name === undefined ? undefined : stored;
-  const text = draft?.text ?? (base === undefined ? '' : JSON.stringify(JSON.parse(base), null, 2));
-
-  const submit = async (method: 'PUT' | 'DELETE'): Promise<void> => {
-    setSending(true);
-    try {
-      const body = method === 'PUT' ? compact(text) : undefined;
-      await change(method, `kv/${encodeURIComponent(key)}`, body, token?.trim());
-      announce(`${key} ${method === 'PUT' ? 'saved' : 'deleted'} here, spreading`);
-      setDraft(undefined);
-      setToken(undefined);
-      refuse('');
-      goTo(linkTo('values', { k: method === 'PUT' ? key : undefined }));
-    } catch (error) {
-      if (!(error instanceof ApiError)) return refuse(String(error));
-      const { status, detail, next } = error.problem;
-      if (status !== 401) return refuse(`${detail} ${next}`);
-      setToken('');
-      refuse(token === undefined ? '' : 'This is not the token.');
-    } finally {
-      setSending(false);
-    }
+  const isReadOnly = CHANGES_AT !== undefined;
+  const hasConflict = shown.base !== stored && !isSending;
+  const edit = (change: Partial<Draft>): void => {
+    draft.value = { ...shown, ...change };
   };
 
-  let note = '';
-  if (name === undefined)
-    note = stored === undefined ? '' : 'This key has a value. Saving replaces it.';
-  else if (stored === undefined) note = 'This key has no value now.';
-  else if (draft !== undefined && draft.base !== stored)
-    note = 'The value has changed since you began to edit it. Saving replaces that change.';
+  const write = async ({ json, replaces }: Question, token: string): Promise<void> => {
+    const [sent, place] = [draft.peek(), address.peek().choices.get('k')];
+    try {
+      await writeValue({ key, json, replaces }, token);
+    } catch (error) {
+      if (problemIn(error).status !== 412) throw error;
+      if (json !== undefined) draft.value ??= shown;
+      await reread();
+      ask(undefined);
+      announce(`Nothing was changed: ${key} has a newer value`);
+      return;
+    }
+    announce(`${key} ${json === undefined ? 'deleted' : 'saved'} here, spreading`);
+    // The user may have gone on to something else meanwhile.
+    const { path, choices } = address.peek();
+    if (draft.peek() !== sent || path[0] !== 'values' || choices.get('k') !== place) return;
+    draft.value = undefined;
+    const next = { q: choices.get('q') ?? undefined, k: json === undefined ? undefined : key };
+    goTo(linkTo('values', next), { replace: key === name });
+  };
+  const save = (event: Event): void => {
+    event.preventDefault();
+    const wanted = { json: compact(shown.text), replaces: stored };
+    if (hasConflict) ask(wanted);
+    else void submit((token) => write(wanted, token));
+  };
 
   return (
-    <form
-      ref={form}
-      class="card value-editor"
-      onSubmit={(event) => {
-        event.preventDefault();
-        void submit('PUT');
-      }}
-    >
-      <div class="pad">
-        <label class="small mute typed">
-          Key
-          <input
-            class="field mono"
-            autocomplete="off"
-            placeholder="flags/dark-mode"
-            readOnly={name !== undefined}
-            value={key}
-            onInput={(event) => setKey(event.currentTarget.value)}
-          />
-        </label>
-        <label class="small mute typed">
-          Value, as JSON
-          <textarea
-            class="field mono"
-            spellcheck={false}
-            readOnly={isSending}
-            placeholder={'true, 42, "text" or {"percent": 10}'}
-            value={text}
-            onInput={(event) => setDraft({ base, ...draft, text: event.currentTarget.value })}
-          />
-        </label>
-        {token !== undefined && <TokenField token={token} onInput={setToken} />}
-        {note !== '' && <p class="small mute">{note}</p>}
-        {refusal !== '' && (
-          <p class="small refusal" role="alert">
-            {refusal}
-          </p>
-        )}
-      </div>
-      <div class="dialog-foot">
-        {base !== undefined && (
-          <button
-            type="button"
-            class={isDeleting ? 'button danger' : 'button'}
-            disabled={isSending}
-            onClick={() => (isDeleting ? void submit('DELETE') : setDeleting(true))}
-          >
-            {isDeleting ? 'Delete on all nodes' : 'Delete'}
-          </button>
-        )}
-        <button
-          type="submit"
-          class="button strong"
-          disabled={isSending || key === '' || text === '' || token === ''}
+    <div class="card value-editor">
+      <form ref={form} tabIndex={-1} aria-label="Editor" onSubmit={save}>
+        <div class="pad">
+          <label class="small mute typed">
+            Key
+            <input
+              id={KEY_FIELD}
+              class="field mono"
+              autocomplete="off"
+              placeholder="flags/dark-mode"
+              readOnly={name !== undefined || isReadOnly || isSending}
+              value={key}
+              onInput={(event) => edit({ key: event.currentTarget.value })}
+            />
+          </label>
+          {hidesSpace(key) && (
+            <p class="small warn-text">
+              The spaces belong to the key: <KeyName name={key} />
+            </p>
+          )}
+          <label class="small mute typed">
+            Value, as JSON
+            <textarea
+              class="field mono"
+              spellcheck={false}
+              readOnly={isReadOnly || isSending}
+              placeholder={'true, 42, "text" or {"percent": 10}'}
+              value={shown.text}
+              onInput={(event) => edit({ text: event.currentTarget.value })}
+            />
+          </label>
+          {hasConflict && <Conflict isNew={name === undefined} stored={stored} />}
+          {!hasConflict && name !== undefined && stored === undefined && (
+            <p class="small mute">This key has no value now.</p>
+          )}
+          {feedback}
+        </div>
+        <div class="dialog-foot">
+          {isReadOnly ? (
+            <span class="small mute">
+              Read-only. Change values at <span class="mono">{CHANGES_AT}</span>
+            </span>
+          ) : (
+            <>
+              {hasConflict && (
+                <button type="button" class="button" onClick={discardDraft}>
+                  Discard my edit
+                </button>
+              )}
+              <button
+                type="submit"
+                class="button strong"
+                disabled={key === '' || shown.text === ''}
+              >
+                Save
+              </button>
+              {name !== undefined && stored !== undefined && (
+                <button
+                  type="button"
+                  class="button"
+                  onClick={() => ask({ json: undefined, replaces: stored })}
+                >
+                  Delete
+                </button>
+              )}
+            </>
+          )}
+        </div>
+      </form>
+      {question !== undefined && (
+        <ConfirmDialog
+          title={
+            <>
+              {question.json === undefined ? 'Delete' : 'Replace the newer value of'}{' '}
+              <KeyName name={key} />?
+            </>
+          }
+          action={question.json === undefined ? 'Delete on all nodes' : 'Replace it'}
+          send={(token) => write(question, token)}
+          onClose={() => ask(undefined)}
         >
-          Save
-        </button>
-      </div>
-    </form>
+          <p class="small mute mono lost-value">{question.replaces ?? 'It has been deleted.'}</p>
+        </ConfirmDialog>
+      )}
+    </div>
+  );
+}
+
+/** The value of a key, and a function that asks the node for it, for when the stream lags. */
+function useStored(key: string, streamed: Json): readonly [Json, () => Promise<void>] {
+  const [asked, set] = useState<{ readonly json: Json }>();
+  useEffect(() => set(undefined), [key, streamed]);
+  return [asked ? asked.json : streamed, async () => set({ json: await readValue(key) })];
+}
+
+function Conflict({
+  isNew,
+  stored,
+}: {
+  readonly isNew: boolean;
+  readonly stored: Json;
+}): JSX.Element {
+  const what = stored === undefined ? 'deleted' : 'changed';
+  return (
+    <div class="conflict small">
+      <b role="alert">
+        {isNew ? 'This key has a value already.' : `The value was ${what} while you edited it.`}
+      </b>
+      {stored !== undefined && (
+        <label class="typed">
+          The cluster has
+          <textarea class="field mono" readOnly value={indented(stored)} />
+        </label>
+      )}
+    </div>
   );
 }
 

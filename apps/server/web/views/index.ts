@@ -3,6 +3,7 @@ import { ringDecides } from '../model/paths.ts';
 import { InstancePage } from './instance.tsx';
 import { JournalPage } from './journal.tsx';
 import { MembersPage } from './members.tsx';
+import { NoSuchView } from './no-such-view.tsx';
 import { Overview } from './overview.tsx';
 import { RingPage } from './ring.tsx';
 import { StorePage } from './store.tsx';
@@ -45,5 +46,5 @@ export const VIEWS: readonly View[] = [
 export function viewOf([first = '', id]: readonly string[]): Pick<View, 'title' | 'Page'> {
   if (first === 'members' && id !== undefined) return { title: id, Page: InstancePage };
   const found = VIEWS.find(({ path }) => path === first);
-  return found ?? { title: 'Overview', Page: TasksOrReplicas };
+  return found ?? { title: 'No such view', Page: NoSuchView };
 }

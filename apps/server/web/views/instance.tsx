@@ -3,11 +3,12 @@ import { useMemo, useState } from 'preact/hooks';
 import { percent } from '../../src/contract/format.ts';
 import type { InstanceDetails, InstanceView } from '../../src/contract/schema/instances.ts';
 import { isMemberOf } from '../../src/member/member-name.ts';
+import { keyUse } from '../../src/verdicts/ring-words.ts';
 import { address, chosenRing, goTo, instanceLink, linkTo } from '../address.ts';
 import { read } from '../data/api.ts';
 import { heartbeatOf, live } from '../data/live.ts';
 import { liveRing, tonesOf, wordsOf } from '../data/ring-plan.ts';
-import { useAnswer } from '../data/use-answer.ts';
+import { type Answer, useAnswer } from '../data/use-answer.ts';
 import { Heartbeats } from '../drawings/heartbeats.tsx';
 import { Ring } from '../drawings/ring.tsx';
 import type { RingOrder } from '../drawings/ring-geometry.ts';
@@ -32,7 +33,16 @@ export function InstancePage({ snapshot }: ViewProps): JSX.Element {
   const [, id = ''] = address.value.path;
   const instance = snapshot.instances.find((one) => one.id === id);
   if (instance === undefined) return <Unknown id={id} />;
-  const issue = snapshot.cluster.issues.find(({ ids }) => ids.includes(id));
+  return <Instance key={id} instance={instance} snapshot={snapshot} />;
+}
+
+function Instance({ instance, snapshot }: InstanceProps & ViewProps): JSX.Element {
+  const { id } = instance;
+  const group = snapshot.cluster.issues.find(({ ids }) => ids.includes(id));
+  const details = useDetails(id, group?.kind);
+  // The issue of a group has the member, the time and the accuser of its first instance.
+  const isShared = group?.ids.length === 1 || group?.kind === 'address' || group?.kind === 'drift';
+  const issue = isShared ? group : group && details.answer?.issue;
   return (
     <section class="grid">
       <Title instance={instance} />
@@ -40,10 +50,10 @@ export function InstancePage({ snapshot }: ViewProps): JSX.Element {
         <div class="grid">
           {issue !== undefined && (
             <div class="card">
-              <IssueRow issue={{ ...issue, ids: [id] }} isHere />
+              <IssueRow issue={issue} isHere />
             </div>
           )}
-          <HeartbeatCard instance={instance} snapshot={snapshot} />
+          <HeartbeatCard instance={instance} snapshot={snapshot} details={details} />
           <div class="grid two">
             <GossipCard instance={instance} />
             <RingCard instance={instance} />
@@ -97,16 +107,19 @@ function Title({ instance }: InstanceProps): JSX.Element {
   );
 }
 
-/** When the heartbeats of an instance arrived at the node. */
-function useArrivals(id: string): readonly number[] | undefined {
+function useDetails(id: string, revision: string | undefined): Answer<InstanceDetails> {
   const ring = chosenRing.value;
   const path = `instances/${encodeURIComponent(id)}`;
   const ask = (signal: AbortSignal) => read<InstanceDetails>(path, { ring }, signal);
-  return useAnswer(`${ring} ${path}`, REFRESH_MS, ask)?.heartbeats;
+  return useAnswer(`${ring} ${path}`, REFRESH_MS, ask, revision);
 }
 
-function HeartbeatCard({ instance, snapshot }: InstanceProps & ViewProps): JSX.Element {
-  const arrivals = useArrivals(instance.id);
+function HeartbeatCard({
+  instance,
+  snapshot,
+  details: { answer, problem },
+}: InstanceProps & ViewProps & { readonly details: Answer<InstanceDetails> }): JSX.Element {
+  const arrivals = answer?.heartbeats;
   const last = heartbeatOf(instance);
   const zone = snapshot.cluster.ring.zones.indexOf(instance.zone);
   return (
@@ -118,6 +131,7 @@ function HeartbeatCard({ instance, snapshot }: InstanceProps & ViewProps): JSX.E
         </span>
       </div>
       <div class="pad">
+        {arrivals === undefined && <p class="small mute">{problem?.detail}</p>}
         {arrivals !== undefined && (
           <Heartbeats
             arrivals={arrivals}
@@ -190,9 +204,10 @@ function RingCard({ instance: { ring, addr, tokens, zone } }: InstanceProps): JS
   );
 }
 
-function HistoryCard({ instance: { id } }: InstanceProps): JSX.Element {
-  const entries = live.journal.value?.entries ?? [];
-  const lines = linesOf(entries.filter((entry) => isMemberOf(entry.id, id)));
+function HistoryCard({ instance: { id, gossip } }: InstanceProps): JSX.Element {
+  const lines = linesOf(
+    live.ringEntries.value.filter((entry) => isMemberOf(entry.id, id) || entry.id === gossip?.name),
+  );
   return (
     <div class="card">
       <div class="card-head">
@@ -248,7 +263,7 @@ function HoldsCard({ instance, snapshot }: InstanceProps & ViewProps): JSX.Eleme
           <p class="small mute">
             Holds <b>{percent(holds, digits)}</b> of all keys, {excessWords(load.excess)}.{' '}
             {lostIfDown > 0 &&
-              `If it goes down, ${percent(lostIfDown, digits)} of the keys can no longer be written.`}
+              `If it goes down, ${percent(lostIfDown, digits)} of the keys can no longer be ${keyUse(cluster.ring)}.`}
             {instance.safeToRestart === true && 'It is safe to restart now.'}
             {lostIfDown === 0 &&
               instance.healthy &&

@@ -2,9 +2,11 @@ import { computed } from '@preact/signals';
 import type { ComponentChildren, JSX } from 'preact';
 import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
 import { clock } from '../../src/contract/format.ts';
+import type { Problem } from '../../src/contract/schema/common.ts';
 import type { JournalEntryView } from '../../src/contract/schema/history.ts';
 import { isMemberOf } from '../../src/member/member-name.ts';
 import { address, chosenRing, goTo, linkTo } from '../address.ts';
+import { problemIn } from '../data/api.ts';
 import { live } from '../data/live.ts';
 import { drawnRing, tonesOf, wordsOf } from '../data/ring-plan.ts';
 import { readSnapshot, type Snapshot } from '../data/snapshot.ts';
@@ -19,8 +21,10 @@ import {
   type Rolling,
   withoutRolling,
 } from '../model/journal.ts';
+import { Empty } from '../parts/empty.tsx';
 import { EventRow } from '../parts/event-row.tsx';
 import { Icon } from '../parts/icon.tsx';
+import { Unanswered } from '../parts/unanswered.tsx';
 import type { ViewProps } from './view.ts';
 
 const RING_SIZE = 360;
@@ -41,23 +45,41 @@ const recently = computed(() => Math.floor(live.now.value / TICK_MS) * TICK_MS);
 
 /** What happened when, and the ring as it was. */
 export function JournalPage({ snapshot }: ViewProps): JSX.Element {
+  const given = address.value.choices.get('t');
+  const asked = given === null ? undefined : Number(given);
+  // The clock of this page can be a moment behind that of the node.
+  if (asked === undefined || (asked > 0 && asked <= live.now.peek() + TICK_MS))
+    return <Journal snapshot={snapshot} asked={asked && Math.floor(asked)} />;
+  return (
+    <Empty title="No such moment">
+      <span class="mono">{given}</span> is not a past time in Unix milliseconds.{' '}
+      <a class="link" href={linkTo('journal')}>
+        Show the present
+      </a>
+    </Empty>
+  );
+}
+
+function Journal({
+  snapshot,
+  asked,
+}: ViewProps & { readonly asked: number | undefined }): JSX.Element {
   const journal = live.journal.value;
   const { choices } = address.value;
   const id = choices.get('id') ?? undefined;
   const key = choices.get('k') ?? undefined;
   const { rings } = snapshot.cluster;
-  const to = recently.value;
   const startedAt = journal?.startedAt ?? snapshot.cluster.startedAt;
-  const from = Math.max(startedAt, to - MAX_SPAN_MS);
-  const asked = Number(choices.get('t')) || undefined;
   const [chosen, choose] = useScrubbing(asked);
-  const t = Math.max(from, Math.min(to, chosen ?? to));
-  const past = usePast(chosen === undefined ? undefined : t, snapshot);
+  const to = Math.max(recently.value, chosen ?? 0, journal?.entries[0]?.t ?? 0, startedAt);
+  const from = Math.max(startedAt, Math.min(to - MAX_SPAN_MS, asked ?? to));
+  const t = chosen ?? to;
+  const past = usePast(chosen, snapshot);
+  const ofRing = live.ringEntries.value;
   const entries = useMemo(() => {
-    const all = journal?.entries ?? [];
-    if (key !== undefined) return entriesOfKey(all, key, rings);
-    return id === undefined ? all : all.filter((entry) => isMemberOf(entry.id, id));
-  }, [journal, id, key, rings]);
+    if (key !== undefined) return entriesOfKey(journal?.entries ?? [], key, rings);
+    return id === undefined ? ofRing : ofRing.filter((entry) => isMemberOf(entry.id, id));
+  }, [journal, ofRing, id, key, rings]);
   const { rest, rolling } = useMemo(() => withoutRolling(entries), [entries]);
   const lines = useMemo(() => linesOf(rest), [rest]);
   const moments = [...lines.map(timeOf), ...rolling.map((one) => one.from)].sort((a, b) => a - b);
@@ -67,11 +89,18 @@ export function JournalPage({ snapshot }: ViewProps): JSX.Element {
       <div class="card">
         <div class="card-head centred">
           <h2>
-            As it was at <span class="mono">{clock(t)}</span> UTC
+            {chosen === undefined ? (
+              'As it is now'
+            ) : (
+              <>
+                As it was at <span class="mono">{clock(t)}</span> UTC
+                {dayOf(t) !== dayOf(to) && ` on ${dayOf(t)}`}
+              </>
+            )}
           </h2>
           <Controls t={t} range={[from, to]} moments={moments} onChoose={choose} />
         </div>
-        {asked !== undefined && asked < startedAt && (
+        {t < startedAt && (
           <p class="small warn-text younger" role="status">
             This node started at {clock(startedAt)} and knows nothing earlier.
           </p>
@@ -79,7 +108,15 @@ export function JournalPage({ snapshot }: ViewProps): JSX.Element {
         <Scrubber from={from} to={to} t={t} entries={entries} onChoose={choose} />
       </div>
       <div class="grid aside-left">
-        <Then snapshot={past} />
+        {past.snapshot !== undefined ? (
+          <Then snapshot={past.snapshot} />
+        ) : past.problem?.status === 404 ? (
+          <p class="card pad small" role="alert">
+            <b>The ring at this moment is not known.</b> {past.problem.detail}
+          </p>
+        ) : (
+          <Unanswered what="ring" problem={past.problem} />
+        )}
         <Events lines={lines} rolling={rolling} t={t}>
           {key !== undefined && (
             <Filter>
@@ -123,36 +160,46 @@ function useScrubbing(
   return [chosen, set];
 }
 
-/** The ring at an earlier moment. While the answer is on its way the last one stays. */
-function usePast(t: number | undefined, now: Snapshot): Snapshot {
-  const [past, set] = useState<Snapshot | undefined>();
-  const wanted = useRef<number | undefined>(undefined);
-  const isReading = useRef(false);
+interface Past {
+  readonly snapshot?: Snapshot;
+  readonly problem?: Problem;
+}
+
+/** The ring at an earlier moment. While the scrubber moves, the last answer stays until the next one arrives. */
+function usePast(t: number | undefined, now: Snapshot): Past {
+  const [past, set] = useState<Past>({});
+  const wanted = useRef(t);
+  const isReading = useRef<boolean>(false);
   const ring = chosenRing.value;
+  // A failed request is repeated.
+  const retry = past.problem === undefined ? 0 : recently.value;
   useEffect(() => {
     wanted.current = t;
-    if (t === undefined) set(undefined);
+    if (t === undefined) set({});
     if (t === undefined || isReading.current) return;
     const read = async (): Promise<void> => {
       isReading.current = true;
       let tokens = now.tokens;
-      let done: number | undefined;
+      let at: number | undefined;
       // Only one question at a time: when its answer comes, the newest moment is asked for.
-      while (wanted.current !== undefined && wanted.current !== done) {
-        done = wanted.current;
-        const answer = await readSnapshot({ ring, at: done }, tokens);
-        tokens = answer.tokens;
+      while (wanted.current !== undefined && wanted.current !== at) {
+        at = wanted.current;
+        const answer: Past = await readSnapshot({ ring, at }, tokens).then(
+          (snapshot) => ({ snapshot }),
+          (error: unknown) => ({ problem: problemIn(error) }),
+        );
+        tokens = answer.snapshot?.tokens ?? tokens;
         if (wanted.current !== undefined) set(answer);
       }
+      isReading.current = false;
     };
-    read()
-      // The bar at the top shows when the node does not respond. The drawing stays as it is.
-      .catch(() => undefined)
-      .finally(() => {
-        isReading.current = false;
-      });
-  }, [t, ring]);
-  return t === undefined ? now : (past ?? now);
+    void read();
+  }, [t, ring, retry]);
+  return t === undefined ? { snapshot: now } : past;
+}
+
+function dayOf(unixMs: number): string {
+  return new Date(unixMs).toISOString().slice(0, 10);
 }
 
 interface ControlsProps {
@@ -178,7 +225,7 @@ function Controls({ t, range: [from, to], moments, onChoose }: ControlsProps): J
     }, FRAME_MS);
     return () => clearInterval(timer);
   }, [isPlaying]);
-  const before = moments.findLast((one) => one < t && one >= from);
+  const before = moments.findLast((one) => one < t);
   const next = moments.find((one) => one > t);
   return (
     <div class="row">

@@ -6,8 +6,9 @@ import type { InstanceView } from '../../src/contract/schema/instances.ts';
 import { chosenRing } from '../address.ts';
 import { read } from '../data/api.ts';
 import { heartbeatOf, live } from '../data/live.ts';
-import { useAnswer } from '../data/use-answer.ts';
+import { type Answer, useAnswer } from '../data/use-answer.ts';
 import { type ChartLine, TimeChart } from '../drawings/time-chart.tsx';
+import { Unanswered } from '../parts/unanswered.tsx';
 
 const HOUR_MS = 3_600_000;
 const REFRESH_MS = 15_000;
@@ -20,8 +21,9 @@ export function LastHour({
   readonly ring: ClusterView['ring'];
   readonly instances: readonly InstanceView[];
 }): JSX.Element | null {
-  const series = useSeries();
-  if (series === undefined) return null;
+  const { answer: series, problem } = useSeries();
+  if (series === undefined)
+    return problem ? <Unanswered what="last hour" problem={problem} /> : null;
   return (
     <section class="grid three" aria-label="The last hour">
       <OldestHeartbeat series={series} limitMs={ring.heartbeatTimeoutMs} instances={instances} />
@@ -31,7 +33,7 @@ export function LastHour({
   );
 }
 
-function useSeries(): SeriesView | undefined {
+function useSeries(): Answer<SeriesView> {
   const ring = chosenRing.value;
   return useAnswer(`series ${ring}`, REFRESH_MS, (signal) => {
     const to = live.now.peek();

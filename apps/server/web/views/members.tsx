@@ -9,8 +9,9 @@ import { heartbeatOf, live } from '../data/live.ts';
 import { conditionWord, toneOf } from '../model/condition.ts';
 import { type Load, loadsOf } from '../model/load.ts';
 import { type Column, isColumn, sinceOf, sortMembers } from '../model/member-order.ts';
+import { Empty } from '../parts/empty.tsx';
 import { Icon } from '../parts/icon.tsx';
-import { OtherMembers } from '../parts/other-members.tsx';
+import { ComponentPods, OtherMembers } from '../parts/other-members.tsx';
 import { hideTip, showTip } from '../parts/tooltip.tsx';
 import type { ViewProps } from './view.ts';
 
@@ -38,7 +39,7 @@ export function MembersPage({ snapshot }: ViewProps): JSX.Element {
   const { instances, cluster } = snapshot;
   const { choices } = address.value;
   const wanted = choices.get('f') ?? 'all';
-  const text = (choices.get('q') ?? '').toLowerCase();
+  const text = (choices.get('q') ?? '').trim().toLowerCase();
   const zones = groupBy(instances, ({ zone }) => zone);
   const names = [...zones.keys()].sort(compareNames);
   const shown = instances.filter(
@@ -50,13 +51,14 @@ export function MembersPage({ snapshot }: ViewProps): JSX.Element {
     () => new Map(loadsOf(instances, cluster.ring.zoneAware).map((load) => [load.id, load])),
     [instances, cluster],
   );
+  const component = choices.get('component');
+  if (component !== null) return <ComponentPods snapshot={snapshot} name={component} />;
   if (instances.length === 0) {
     return (
       <section class="grid">
-        <div class="card empty">
-          <h1 class="sub">This ring has no instances</h1>
-          <p class="small mute">Instances show up here as soon as they register.</p>
-        </div>
+        <Empty title="This ring has no instances">
+          Instances show up here as soon as they register.
+        </Empty>
         <OtherMembers snapshot={snapshot} filter={text} />
       </section>
     );
@@ -161,8 +163,8 @@ function Filters({
       size,
     })),
   ];
-  const withChoice = (name: string, value: string): string =>
-    linkTo('members', { ...Object.fromEntries(choices), [name]: value === '' ? undefined : value });
+  const withChoice = (name: string, value: string | undefined): string =>
+    linkTo('members', { ...Object.fromEntries(choices), [name]: value });
   return (
     <div class="row spread wrap filters">
       <nav class="chips" aria-label="Filter">
@@ -183,7 +185,9 @@ function Filters({
         placeholder="Filter by name or address"
         aria-label="Filter by name or address"
         value={choices.get('q') ?? ''}
-        onInput={(event) => goTo(withChoice('q', event.currentTarget.value), { replace: true })}
+        onInput={(event) =>
+          goTo(withChoice('q', event.currentTarget.value || undefined), { replace: true })
+        }
       />
     </div>
   );
@@ -202,7 +206,7 @@ function MemberTable({ instances, loads, zones, isDense }: MemberTableProps): JS
   const given = choices.get('sort') ?? 'state';
   const column = isColumn(given) ? given : 'state';
   const isDown = choices.get('down') !== null;
-  const entries = live.journal.value?.entries ?? [];
+  const entries = live.ringEntries.value;
   const sorted = sortMembers(instances, { column, isDown, heartbeatOf, entries });
   const most = loads && Math.max(0, ...[...loads.values()].map(({ holds }) => holds));
   const columns = COLUMNS.filter((one) => one.column !== 'holds' || loads !== undefined);
@@ -273,7 +277,7 @@ function MemberRow({
 }): JSX.Element {
   const { id, addr, gossip } = instance;
   const tone = toneOf(instance);
-  const since = sinceOf(instance, live.journal.value?.entries ?? []);
+  const since = sinceOf(instance, live.ringEntries.value);
   return (
     <tr class="whole">
       <td>

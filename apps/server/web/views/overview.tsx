@@ -1,6 +1,7 @@
 import type { JSX } from 'preact';
 import { useMemo, useState } from 'preact/hooks';
 import { clock, keyShare } from '../../src/contract/format.ts';
+import { groupBy } from '../../src/contract/group-by.ts';
 import type { ClusterView, ProductView } from '../../src/contract/schema/cluster.ts';
 import type { VerdictsView } from '../../src/contract/schema/history.ts';
 import { zonesOf } from '../../src/verdicts/plan/ring-plan.ts';
@@ -9,6 +10,7 @@ import {
   elsewhereWords,
   findingsOf,
   ifDownWords,
+  named,
   podWords,
   productFails,
   replayCaveat,
@@ -18,6 +20,7 @@ import { chosenRing, goTo, instanceLink, linkTo } from '../address.ts';
 import { read } from '../data/api.ts';
 import { live } from '../data/live.ts';
 import { liveRing, tonesOf, wordsOf } from '../data/ring-plan.ts';
+import type { Snapshot } from '../data/snapshot.ts';
 import { useAnswer } from '../data/use-answer.ts';
 import { LoadPlot } from '../drawings/load-plot.tsx';
 import { Ring } from '../drawings/ring.tsx';
@@ -26,12 +29,13 @@ import { useWidth } from '../drawings/use-width.ts';
 import type { Tone } from '../model/condition.ts';
 import { lastTrouble, linesOf, withoutReason, withoutRolling } from '../model/journal.ts';
 import { loadsOf } from '../model/load.ts';
-import { explainsVerdict, lastOutage, PATHS } from '../model/paths.ts';
+import { explainsVerdict, isSideRing, lastOutage, PATHS } from '../model/paths.ts';
 import { safeWords, troublesOf, type Verdict, verdictOf } from '../model/verdict.ts';
 import { ActionBox } from '../parts/action-box.tsx';
 import { Ago } from '../parts/ago.tsx';
 import { CoverageBar } from '../parts/coverage-bar.tsx';
 import { EventList } from '../parts/event-row.tsx';
+import { ForgetButton } from '../parts/forget-button.tsx';
 import { Icon } from '../parts/icon.tsx';
 import { FindingRow, IssueRow } from '../parts/issue-row.tsx';
 import { Partitions } from '../parts/partitions.tsx';
@@ -47,7 +51,9 @@ const RING_SIZE = 360;
 const REFRESH_MS = 15_000;
 
 /** Is anything wrong? If so: what, since when, who says so, what to do, and what may be restarted now. */
-export function Overview({ snapshot }: ViewProps): JSX.Element {
+export function Overview({ snapshot: whole }: ViewProps): JSX.Element {
+  const isSide = isSideRing(whole.cluster);
+  const snapshot = useMemo(() => (isSide ? ringAlone(whole) : whole), [whole]);
   const { cluster, instances } = snapshot;
   const [pointed, point] = useState<readonly string[]>([]);
   const drawn = liveRing.value;
@@ -57,10 +63,24 @@ export function Overview({ snapshot }: ViewProps): JSX.Element {
   const product = cluster.product?.name === undefined ? undefined : cluster.product;
   const showsRing =
     product === undefined || chosenRing.value !== undefined || explainsVerdict(cluster);
-  const verdicts = useVerdicts(cluster.product);
+  const history = useVerdicts(cluster.product);
+  const verdicts = isSide ? undefined : history;
   return (
     <div class="grid">
       <Playground self={cluster.self} />
+      {isSide && (
+        <p class="small mute">
+          This page is about the ring {cluster.ring.name} alone.{' '}
+          <a
+            class={productFails(whole.cluster.product) ? 'link bad' : 'link'}
+            href={linkTo('', { ring: undefined })}
+          >
+            {productFails(whole.cluster.product)
+              ? `Requests to ${whole.cluster.product?.name} fail: see why`
+              : `See ${whole.cluster.product?.name} as a whole`}
+          </a>
+        </p>
+      )}
       <section class={showsRing ? 'card hero' : 'card hero alone'}>
         <Answer snapshot={snapshot} verdicts={verdicts} showsRing={showsRing} onPoint={point} />
         {showsRing && (
@@ -82,7 +102,7 @@ export function Overview({ snapshot }: ViewProps): JSX.Element {
       <Partitions snapshot={snapshot} />
       {!showsRing && (
         <section class="grid">
-          <LatestEvents />
+          <LatestEvents isSide={isSide} />
         </section>
       )}
       <LastHour ring={cluster.ring} instances={instances} />
@@ -101,7 +121,7 @@ export function Overview({ snapshot }: ViewProps): JSX.Element {
               </div>
             </div>
           )}
-          <LatestEvents />
+          <LatestEvents isSide={isSide} />
         </section>
       )}
       <Settings ring={cluster.ring} />
@@ -109,13 +129,19 @@ export function Overview({ snapshot }: ViewProps): JSX.Element {
   );
 }
 
+/** A snapshot without the verdict on the product, and without an action on other rings. */
+function ringAlone(snapshot: Snapshot): Snapshot {
+  const { product: _, action, ...cluster } = snapshot.cluster;
+  const isOwn = action?.ids.some((id) => snapshot.instances.some((one) => one.id === id));
+  const isNeeded = cluster.ring.takesWrites !== false || cluster.queries !== undefined;
+  return { ...snapshot, cluster: { ...cluster, action: isOwn && isNeeded ? action : undefined } };
+}
+
 /** Asks again as soon as a verdict changes. */
 function useVerdicts(product: ProductView | undefined): VerdictsView | undefined {
-  return useAnswer(
-    `verdicts ${product?.writes.since} ${product?.queries.since}`,
-    REFRESH_MS,
-    (signal) => read<VerdictsView>('verdicts', {}, signal),
-  );
+  const ask = (signal: AbortSignal) => read<VerdictsView>('verdicts', {}, signal);
+  const revision = `${product?.writes.since} ${product?.queries.since}`;
+  return useAnswer('verdicts', REFRESH_MS, ask, revision).answer;
 }
 
 function Answer({
@@ -176,10 +202,31 @@ function Answer({
         <FindingRow key={count} tone="warn" title={count} text={troubles} />
       ))}
       {elsewhere !== undefined && <FindingRow tone="warn" title={elsewhere} />}
+      <DeadElsewhere cluster={cluster} />
       {action === undefined && elsewhere === undefined && verdict.tone === 'ok' && (
         <NothingToDo verdicts={verdicts} />
       )}
     </div>
+  );
+}
+
+/** A process can have an entry in several rings, and each ring must forget its own. */
+function DeadElsewhere({ cluster }: { readonly cluster: ClusterView }): JSX.Element {
+  const { product, ring } = cluster;
+  const dead = (product?.unreachable === undefined ? (product?.unavailable ?? []) : []).filter(
+    (one) => one.hasStopped && one.ring !== ring.name,
+  );
+  return (
+    <>
+      {[...groupBy(dead, (one) => one.ring)].map(([name, entries]) => {
+        const ids = entries.map(({ id }) => id);
+        return (
+          <FindingRow key={name} tone="bad" title={`The ring ${name} still holds ${named(ids)}`}>
+            <ForgetButton ids={ids} ring={name} />
+          </FindingRow>
+        );
+      })}
+    </>
   );
 }
 
@@ -218,7 +265,7 @@ function Since({
 
 function NothingToDo({ verdicts }: { readonly verdicts: VerdictsView | undefined }): JSX.Element {
   const outage = verdicts && lastOutage(verdicts, live.now.value);
-  const entries = live.journal.value?.entries ?? [];
+  const entries = live.ringEntries.value;
   return (
     <article class="issue">
       <Icon name="check" colour="ok" />
@@ -313,8 +360,10 @@ function ToneIcon({ tone }: { readonly tone: Tone }): JSX.Element {
   return <Icon name={tone === 'ok' ? 'check' : tone} colour={tone} />;
 }
 
-function LatestEvents(): JSX.Element {
-  const entries = live.journal.value?.entries ?? [];
+function LatestEvents({ isSide }: { readonly isSide: boolean }): JSX.Element {
+  const entries = live.ringEntries.value.filter(
+    ({ kind }) => !(isSide && kind.startsWith('verdict')),
+  );
   const lines = linesOf(withoutRolling(entries).rest.map(withoutReason)).slice(0, LAST_LINES);
   return (
     <div class="card first">

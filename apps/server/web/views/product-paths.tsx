@@ -6,12 +6,11 @@ import { limitWords, pathWords } from '../../src/verdicts/ring-words.ts';
 import { linkTo } from '../address.ts';
 import { live } from '../data/live.ts';
 import { VerdictStrip } from '../drawings/verdict-strip.tsx';
-import { PATHS, type Step, stepsOf } from '../model/paths.ts';
+import { PATHS, POD_TONES, podWord, type Step, stepsOf } from '../model/paths.ts';
 import { Icon } from '../parts/icon.tsx';
 
 const TITLES = { writes: 'Writes', queries: 'Queries' } as const;
 const TONES = { work: 'ok', fail: 'bad', unknown: 'move' } as const;
-const POD_TONES = { unready: 'warn', down: 'bad', unknown: 'move', ready: 'ok' } as const;
 /** Pods that get a mark of their own, the troubled ones first. */
 const MAX_MARKS = 24;
 const DAY_MS = 86_400_000;
@@ -73,28 +72,29 @@ export function ProductPaths({
 }
 
 function StepBox({
-  step: { name, tone, summary, pods, ring },
+  step: { name, tone, summary, pods, ring, component },
 }: {
   readonly step: Step;
 }): JSX.Element {
   const order = Object.keys(POD_TONES);
   const marks = pods.toSorted((a, b) => order.indexOf(a.state) - order.indexOf(b.state));
+  const hasPage = ring !== undefined || pods.length > 0;
+  const href = hasPage
+    ? linkTo('members', ring === undefined ? { component } : { ring })
+    : undefined;
   return (
     <li data-tone={tone}>
       <span class="joint">
         <Icon name={tone === 'bad' ? 'cross' : 'next'} colour={tone === 'bad' ? 'bad' : 'mute'} />
       </span>
-      <a class="hop" href={linkTo('members', ring === undefined ? {} : { ring })}>
+      <a class="hop" href={href}>
         <b>{name}</b>
         <span class="small">{summary}</span>
         {tone === 'bad' && <strong class="small">Breaks here</strong>}
         <span class="marks">
-          {marks.slice(0, MAX_MARKS).map(({ id, state, trouble }) => (
-            <span
-              key={id}
-              title={`${id} ${trouble ?? (state === 'ready' ? 'is ready' : 'was not asked')}`}
-            >
-              <Icon name={POD_TONES[state]} colour={POD_TONES[state]} />
+          {marks.slice(0, MAX_MARKS).map((pod) => (
+            <span key={pod.id} title={`${pod.id} ${podWord(pod)}`}>
+              <Icon name={POD_TONES[pod.state]} colour={POD_TONES[pod.state]} />
             </span>
           ))}
           {marks.length > MAX_MARKS && <small>+{marks.length - MAX_MARKS}</small>}

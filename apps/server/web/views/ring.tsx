@@ -1,27 +1,30 @@
 import type { JSX } from 'preact';
-import { useEffect, useMemo, useState } from 'preact/hooks';
+import { useMemo } from 'preact/hooks';
 import { grouped, hex, percent } from '../../src/contract/format.ts';
 import type { OwnersView } from '../../src/contract/schema/owners.ts';
 import { lostKeys, zonesOf } from '../../src/verdicts/plan/ring-plan.ts';
 import { address, chosenRing, goTo, instanceLink, linkTo } from '../address.ts';
-import { ApiError, read } from '../data/api.ts';
+import { read } from '../data/api.ts';
 import { type DrawnRing, liveRing, tonesOf, wordsOf } from '../data/ring-plan.ts';
 import type { Snapshot } from '../data/snapshot.ts';
+import { type Answer, useAnswer } from '../data/use-answer.ts';
 import { LoadPlot } from '../drawings/load-plot.tsx';
 import { Ring } from '../drawings/ring.tsx';
 import type { RingOrder } from '../drawings/ring-geometry.ts';
 import type { KeyMark } from '../drawings/ring-marks.tsx';
 import { RoleDrawing } from '../drawings/role-drawing.tsx';
 import { useWidth } from '../drawings/use-width.ts';
+import type { Tone } from '../model/condition.ts';
 import { loadsOf } from '../model/load.ts';
 import { TOKEN_SPACE } from '../model/tracks.ts';
-import { KeySearch } from '../parts/key-search.tsx';
+import { asksForToken, KeySearch } from '../parts/key-search.tsx';
 import { Partitions } from '../parts/partitions.tsx';
 import { RingOrderChoice } from '../parts/ring-order-choice.tsx';
 import type { ViewProps } from './view.ts';
 
 const RING_SIZE = 620;
 const ROLE_RING_SIZE = 440;
+const REFRESH_MS = 2000;
 
 /** Who holds a key, in which order, who was skipped and why; and whether the load is even. */
 export function RingPage({ snapshot }: ViewProps): JSX.Element {
@@ -29,7 +32,7 @@ export function RingPage({ snapshot }: ViewProps): JSX.Element {
   const { choices } = address.value;
   const key = choices.get('key') ?? undefined;
   const drawn = liveRing.value;
-  const { owners, problem } = useOwners(key, snapshot);
+  const { answer: owners, problem } = useOwners(key, snapshot);
   const toneOf = useMemo(() => tonesOf(instances), [instances]);
   const loads = useMemo(() => loadsOf(instances, cluster.ring.zoneAware), [instances, cluster]);
   const order = choices.get('by') === 'instance' && key === undefined ? 'instance' : 'key';
@@ -41,10 +44,9 @@ export function RingPage({ snapshot }: ViewProps): JSX.Element {
   }, [drawn, instances]);
   const search = (
     <KeySearch
-      key={key}
       text={key}
       owners={owners}
-      problem={problem}
+      problem={problem?.detail}
       drawn={drawn}
       lostAt={lost[Math.floor(lost.length / 2)]}
       snapshot={snapshot}
@@ -99,40 +101,13 @@ export function RingPage({ snapshot }: ViewProps): JSX.Element {
   );
 }
 
-/** Asks the node who holds a key. Asks again when the health of an instance changes. */
-function useOwners(
-  key: string | undefined,
-  { cluster }: Snapshot,
-): { readonly owners: OwnersView | undefined; readonly problem: string | undefined } {
-  const [owners, set] = useState<OwnersView | undefined>();
-  const [problem, complain] = useState<string | undefined>();
-  const ring = chosenRing.value;
+/** Who holds a key, as the node answers now. */
+function useOwners(key: string | undefined, { cluster }: Snapshot): Answer<OwnersView | undefined> {
   const tenant = address.value.choices.get('tenant') ?? undefined;
-  const health = `${cluster.ring.version} ${cluster.healthy} ${cluster.issues.length}`;
-  useEffect(() => {
-    if (key === undefined) {
-      set(undefined);
-      return;
-    }
-    const stop = new AbortController();
-    const query = { ring, key, tenant, hash: isToken(key) ? 'token' : undefined };
-    read<OwnersView>('owners', query, stop.signal).then(
-      (answer) => {
-        set(answer);
-        complain(undefined);
-      },
-      (error: unknown) => {
-        if (error instanceof ApiError) complain(error.problem.detail);
-      },
-    );
-    return () => stop.abort();
-  }, [ring, key, tenant, health]);
-  return { owners: key === undefined ? undefined : owners, problem };
-}
-
-/** Whether the user typed a token instead of a key. */
-function isToken(key: string): boolean {
-  return /^(0x[0-9a-f]{1,8}|\d{1,10})$/i.test(key) && Number(key) < TOKEN_SPACE;
+  const query = { ring: chosenRing.value, key, tenant, hash: asksForToken() ? 'token' : undefined };
+  const ask = async (signal: AbortSignal) =>
+    key === undefined ? undefined : await read<OwnersView>('owners', query, signal);
+  return useAnswer(JSON.stringify(query), REFRESH_MS, ask, cluster.ring.version);
 }
 
 function Drawing({
@@ -151,7 +126,7 @@ function Drawing({
   const [box, width] = useWidth<HTMLDivElement>();
   const toneOf = useMemo(() => tonesOf(instances), [instances]);
   const words = useMemo(() => wordsOf(instances), [instances]);
-  const mark = useMemo(() => owners && markOf(owners, drawn), [owners, drawn]);
+  const mark = useMemo(() => owners && markOf(owners, drawn, toneOf), [owners, drawn, toneOf]);
   const { tracks, plan } = drawn;
   const hasBad = instances.some(({ id }) => toneOf(id) === 'bad');
   const hasMoving = instances.some(({ id }) => toneOf(id) === 'move');
@@ -234,12 +209,17 @@ function labelOf(owners: OwnersView | undefined, total: number): string {
 }
 
 /** Where the replicas of a key are drawn: each on the circle of its zone, or of its rank. */
-function markOf({ token, walk }: OwnersView, { plan, tracks }: DrawnRing): KeyMark {
+function markOf(
+  { token, walk }: OwnersView,
+  { plan, tracks }: DrawnRing,
+  toneOf: (id: string) => Tone,
+): KeyMark {
   const zones = new Map(plan.holders.map(({ id, zone }) => [id, zone]));
   const hasZones = zonesOf(plan).length > 0;
   const replicas = walk.flatMap((step) => {
     if (!('replica' in step)) return [];
-    const { id, replica: rank, healthy: isHealthy } = step;
+    const { id, replica: rank } = step;
+    const isHealthy = step.healthy && toneOf(id) !== 'bad';
     const circle = hasZones ? tracks.findIndex(({ name }) => name === zones.get(id)) : rank - 1;
     return circle < 0 || circle >= tracks.length ? [] : [{ circle, rank, isHealthy }];
   });

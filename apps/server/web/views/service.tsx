@@ -1,22 +1,24 @@
 import type { ComponentChildren, JSX } from 'preact';
-import { useEffect, useState } from 'preact/hooks';
-import { byteSize, clock, count, grouped } from '../../src/contract/format.ts';
+import { byteSize, clock, count, duration, grouped } from '../../src/contract/format.ts';
 import type { ServiceView } from '../../src/contract/service.ts';
+import { read } from '../data/api.ts';
+import { useAnswer } from '../data/use-answer.ts';
 import { Icon } from '../parts/icon.tsx';
 import { Pill } from '../parts/pill.tsx';
 import { ThemeButton } from '../parts/theme-button.tsx';
-import { ROOT } from '../root.ts';
 
 const REFRESH_MS = 2000;
-const REQUEST_LIMIT_MS = 30_000;
 const MAX_FINDINGS = 10;
 /** Columns for which a phone has no room. */
-const WIDE_ONLY: ReadonlySet<string> = new Set(['Address', 'Took', 'Ran on']);
+const WIDE_ONLY: ReadonlySet<string> = new Set(['Address', 'Took', 'Ran on', 'Members']);
 const MEMBER_TONES = { ready: 'ok', 'not ready': 'move', unknown: 'warn' } as const;
 
 /** The whole page of `ml-server attach`: the members, links, jobs and maps of a `joinCluster` cluster. */
 export function ServicePage(): JSX.Element {
-  const { view, isStale } = useService();
+  const { answer: view, problem } = useAnswer('service', REFRESH_MS, (signal) =>
+    read<ServiceView>('service', {}, signal),
+  );
+  const isStale = problem !== undefined;
   return (
     <>
       <header>
@@ -30,7 +32,7 @@ export function ServicePage(): JSX.Element {
       </header>
       <main>
         {view === undefined ? (
-          <p class="waiting">{isStale ? 'ml-server does not answer.' : 'Asking the members …'}</p>
+          <p class="waiting">{problem?.detail ?? 'Asking the members …'}</p>
         ) : (
           <div class="grid">
             <Verdict view={view} isStale={isStale} />
@@ -88,7 +90,7 @@ function Verdict({
 }
 
 function Tables({
-  view: { members, brokenLinks, jobs, maps },
+  view: { members, brokenLinks, jobs, pendingJobs, maps, shardedMaps },
 }: {
   readonly view: ServiceView;
 }): JSX.Element {
@@ -115,15 +117,22 @@ function Tables({
       />
       <Table
         title="Jobs"
-        empty="No member reports a run."
+        empty="No member reports one. A job of node-cron or run() appears with its first run."
         head={['Job', 'Last run (UTC)', 'Outcome', 'Took', 'Ran on']}
-        rows={jobs.map(({ job, dueUnixMs, outcome, durationMs, member }) => [
-          job,
-          new Date(dueUnixMs).toISOString().slice(0, 19).replace('T', ' '),
-          outcome,
-          durationMs === undefined ? '' : `${grouped(Math.round(durationMs))} ms`,
-          member,
-        ])}
+        rows={[
+          ...jobs.map(({ job, dueUnixMs, outcome, durationMs, member }) => [
+            job,
+            new Date(dueUnixMs).toISOString().slice(0, 19).replace('T', ' '),
+            outcome,
+            durationMs === undefined ? '' : `${grouped(Math.round(durationMs))} ms`,
+            member,
+          ]),
+          ...pendingJobs.map(({ job, intervalMs }) => [
+            job,
+            'not yet',
+            `due every ${duration(intervalMs)}`,
+          ]),
+        ]}
       />
       <Table
         title="Maps"
@@ -133,6 +142,17 @@ function Tables({
           name,
           fewestItems < items ? `${grouped(fewestItems)} to ${grouped(items)}` : grouped(items),
           byteSize(bytes),
+        ])}
+      />
+      <Table
+        title="Sharded maps, with their backups"
+        empty="No member reports one."
+        head={['Map', 'Items', 'Size', 'Members']}
+        rows={shardedMaps.map(({ name, items, bytes, members }) => [
+          name,
+          grouped(items),
+          byteSize(bytes),
+          members,
         ])}
       />
     </>
@@ -185,26 +205,4 @@ function Table({ title, empty, head, rows }: TableProps): JSX.Element {
 function cellClass(name: string, column: number): string | undefined {
   if (column === 0) return 'mono breakable';
   return WIDE_ONLY.has(name) ? 'wide-only' : undefined;
-}
-
-/** Polls the view. It keeps the last one while the server does not answer. */
-function useService(): { readonly view: ServiceView | undefined; readonly isStale: boolean } {
-  const [view, show] = useState<ServiceView>();
-  const [isStale, setStale] = useState(false);
-  useEffect(() => {
-    const poll = async (): Promise<void> => {
-      try {
-        const response = await fetch(`${ROOT}api/v1/service`, {
-          signal: AbortSignal.timeout(REQUEST_LIMIT_MS),
-        });
-        if (response.ok) show(await response.json());
-        setStale(!response.ok);
-      } catch (_unreachable) {
-        setStale(true);
-      }
-      setTimeout(() => void poll(), REFRESH_MS);
-    };
-    void poll();
-  }, []);
-  return { view, isStale };
 }

@@ -1,33 +1,33 @@
 import type { JSX } from 'preact';
-import { useEffect, useState } from 'preact/hooks';
 import { byteSize, grouped } from '../../src/contract/format.ts';
 import type { StoreEntry, StoreValue } from '../../src/contract/schema/store.ts';
 import { address, linkTo } from '../address.ts';
-import { ApiError, adminToken, needsToken, read } from '../data/api.ts';
+import { read } from '../data/api.ts';
 import { useAnswer } from '../data/use-answer.ts';
+import { withStateNames } from '../model/store.ts';
 import { Ago } from '../parts/ago.tsx';
+import { Empty } from '../parts/empty.tsx';
 import { JsonValue } from '../parts/json-value.tsx';
-import { Unlock } from '../parts/unlock.tsx';
+import { KeyName } from '../parts/key-name.tsx';
+import { Unanswered } from '../parts/unanswered.tsx';
 import { ROOT } from '../root.ts';
 
 const REFRESH_MS = 5000;
+/** A value is read when its version changes, and otherwise only this often. */
+const RETRY_MS = 15_000;
 
 /** What the members share: the keys of the store, and the decoded value of one of them. */
 export function StorePage(): JSX.Element {
-  const entries = useAnswer('store', REFRESH_MS, (signal) =>
+  const { answer: entries, problem } = useAnswer('store', REFRESH_MS, (signal) =>
     read<readonly StoreEntry[]>('store', {}, signal),
   );
   const chosen = address.value.choices.get('k') ?? entries?.[0]?.key;
   const version = entries?.find(({ key }) => key === chosen)?.version;
-  if (entries === undefined) return <p class="waiting">Reading the store …</p>;
-  if (entries.length === 0) {
+  if (entries === undefined) return <Unanswered what="store" problem={problem} />;
+  if (entries.length === 0)
     return (
-      <section class="card empty">
-        <h1 class="sub">The store is empty</h1>
-        <p class="small mute">Keys show up here as soon as a member writes one.</p>
-      </section>
+      <Empty title="The store is empty">Keys show up here as soon as a member writes one.</Empty>
     );
-  }
   return (
     <section class="grid halves">
       <h1 class="unseen">Store</h1>
@@ -50,7 +50,7 @@ export function StorePage(): JSX.Element {
               >
                 <td>
                   <a class="mono name row-link" href={linkTo('store', { k: entry.key })}>
-                    {entry.key}
+                    <KeyName name={entry.key} />
                   </a>
                   {entry.deleted && <span class="mute"> deleted</span>}
                 </td>
@@ -80,45 +80,33 @@ function Value({
   readonly name: string;
   readonly version: number | undefined;
 }): JSX.Element {
-  const [value, set] = useState<StoreValue | undefined>();
-  const [refusal, complain] = useState<ApiError>();
-  const problem = refusal?.problem.detail ?? '';
-  useEffect(() => {
-    const stop = new AbortController();
-    complain(undefined);
-    read<StoreValue>(`store/${encodeURIComponent(name)}`, {}, stop.signal).then(
-      set,
-      (error: unknown) => error instanceof ApiError && complain(error),
-    );
-    return () => stop.abort();
-  }, [name, version, adminToken.value]);
-  if (needsToken(refusal)) return <Unlock what="values" />;
+  const ask = (signal: AbortSignal) =>
+    read<StoreValue>(`store/${encodeURIComponent(name)}`, {}, signal);
+  const { answer: value, problem } = useAnswer(name, RETRY_MS, ask, version);
+  if (value === undefined) return <Unanswered what="values" problem={problem} />;
   return (
     <div class="card">
       <div class="card-head underlined wrap">
         <h2 class="mono">{name}</h2>
-        {value !== undefined && (
-          <span class="small mute">
-            {value.codec}, {byteSize(value.bytes)},{' '}
-            <a class="link" href={ROOT + value.download.slice(1)}>
-              download
-            </a>
-            ,{' '}
-            <a class="link" href={linkTo('journal', { k: name })}>
-              who changed it
-            </a>
-          </span>
-        )}
+        <span class="small mute">
+          {value.codec}, {byteSize(value.bytes)},{' '}
+          <a class="link" href={ROOT + value.download.slice(1)}>
+            download
+          </a>
+          ,{' '}
+          <a class="link" href={linkTo('journal', { k: name })}>
+            who changed it
+          </a>
+        </span>
       </div>
-      {problem !== '' && <p class="pad small mute">{problem}</p>}
-      {value !== undefined && value.value === undefined && (
+      {value.value === undefined && (
         <p class="pad small mute">
           {value.deleted
             ? 'This key is deleted. Its tombstone stays for a while, so that no member brings it back.'
             : `This node cannot read values of the codec ${value.codec}. Download it to look at its bytes.`}
         </p>
       )}
-      {value?.value !== undefined && <JsonValue value={value.value} />}
+      {value.value !== undefined && <JsonValue value={withStateNames(value)} />}
     </div>
   );
 }

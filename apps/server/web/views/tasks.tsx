@@ -11,10 +11,11 @@ import {
   workerWords,
 } from '../../src/contract/task-words.ts';
 import { goTo, instanceLink, linkTo } from '../address.ts';
+import { needsToken } from '../data/api.ts';
 import { TASKS_PER_PAGE, tasks } from '../data/tasks.ts';
 import { TASK_TONES } from '../model/tones.ts';
 import { Pill } from '../parts/pill.tsx';
-import { Unlock } from '../parts/unlock.tsx';
+import { Unanswered } from '../parts/unanswered.tsx';
 import { Overview } from './overview.tsx';
 import type { ViewProps } from './view.ts';
 
@@ -22,11 +23,11 @@ import type { ViewProps } from './view.ts';
 export function TasksOrReplicas({ snapshot }: ViewProps): JSX.Element {
   const [view, problem] = [tasks.view.value, tasks.problem.value];
   if (tasks.isLoading.value) return <p class="waiting">Asking the members …</p>;
-  if (tasks.isLocked.value) {
+  if (problem !== undefined && (view === undefined || needsToken(problem))) {
     return (
       <div class="grid">
         <Overview snapshot={snapshot} />
-        <Unlock what="tasks" />
+        <Unanswered what="tasks" problem={problem} />
       </div>
     );
   }
@@ -38,7 +39,7 @@ export function TasksOrReplicas({ snapshot }: ViewProps): JSX.Element {
         <div class="row wrap">
           <Pill tone={TASK_TONES[verdict]}>{verdict}</Pill>
           <span class="small mute">
-            {problem} The workers reported this at {clock(view.at)} UTC.
+            {problem?.detail} The workers reported this at {clock(view.at)} UTC.
           </span>
         </div>
         <h1>{tasksHeadline(view)}</h1>

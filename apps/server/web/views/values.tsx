@@ -1,27 +1,38 @@
 import type { JSX } from 'preact';
-import { useMemo, useState } from 'preact/hooks';
+import { useMemo } from 'preact/hooks';
 import { count, grouped } from '../../src/contract/format.ts';
 import { address, goTo, linkTo } from '../address.ts';
-import { useValues } from '../data/use-values.ts';
-import { Unlock } from '../parts/unlock.tsx';
-import { ValueEditor } from '../parts/value-editor.tsx';
+import { needsToken } from '../data/api.ts';
+import { discardDraft } from '../data/draft.ts';
+import { values } from '../data/values.ts';
+import { KeyName } from '../parts/key-name.tsx';
+import { Unanswered } from '../parts/unanswered.tsx';
+import { KEY_FIELD, ValueEditor } from '../parts/value-editor.tsx';
+import { CHANGES_AT } from '../root.ts';
 
 const MAX_ROWS = 200;
 const MAX_PREVIEW = 120;
 
 /** The plain values, live, and an editor for one of them. */
 export function ValuesPage(): JSX.Element {
-  const { texts, problem, isLocked } = useValues();
-  const [search, setSearch] = useState('');
+  const [texts, problem] = [values.texts.value, values.problem.value];
+  const search = address.value.choices.get('q') ?? '';
   const chosen = address.value.choices.get('k') ?? undefined;
+  const linkOf = (k: string | undefined, q = search): string =>
+    linkTo('values', { q: q || undefined, k });
+  const startNew = (): void => {
+    if (!discardDraft()) return;
+    goTo(linkOf(undefined));
+    document.getElementById(KEY_FIELD)?.focus();
+  };
   const found = useMemo(() => {
-    const wanted = search.toLowerCase();
+    const wanted = search.trim().toLowerCase();
     return [...(texts ?? [])]
       .filter((entry) => entry.some((text) => text.toLowerCase().includes(wanted)))
       .sort(([a], [b]) => (a < b ? -1 : 1));
   }, [texts, search]);
-  if (isLocked) return <Unlock what="values" />;
-  if (texts === undefined) return <p class="waiting">{problem || 'Reading the values …'}</p>;
+  if (texts === undefined || needsToken(problem))
+    return <Unanswered what="values" problem={problem} />;
   return (
     <section class="grid halves values">
       <h1 class="unseen">Values</h1>
@@ -33,15 +44,17 @@ export function ValuesPage(): JSX.Element {
             aria-label="Search keys and values"
             placeholder={`Search ${count(texts.size, 'value')}`}
             value={search}
-            onInput={(event) => setSearch(event.currentTarget.value)}
+            onInput={(event) => goTo(linkOf(chosen, event.currentTarget.value), { replace: true })}
           />
-          <button type="button" class="button" onClick={() => goTo(linkTo('values'))}>
-            New value
-          </button>
+          {CHANGES_AT === undefined && (
+            <button type="button" class="button" onClick={startNew}>
+              New value
+            </button>
+          )}
         </div>
-        {problem !== '' && (
+        {problem !== undefined && (
           <p class="pad small refusal" role="alert">
-            This list may be out of date. {problem}
+            This list may be out of date. {problem.detail} {problem.next}
           </p>
         )}
         {found.length === 0 ? (
@@ -62,8 +75,8 @@ export function ValuesPage(): JSX.Element {
               {found.slice(0, MAX_ROWS).map(([key, text]) => (
                 <tr key={key} class="whole" aria-current={key === chosen ? 'true' : undefined}>
                   <td>
-                    <a class="mono name row-link" href={linkTo('values', { k: key })}>
-                      {key}
+                    <a class="mono name row-link" href={linkOf(key)}>
+                      <KeyName name={key} />
                     </a>
                   </td>
                   <td class="mono mute">{text.slice(0, MAX_PREVIEW)}</td>
@@ -78,7 +91,7 @@ export function ValuesPage(): JSX.Element {
           </p>
         )}
       </div>
-      <ValueEditor key={chosen} name={chosen} texts={texts} />
+      <ValueEditor name={chosen} texts={texts} />
     </section>
   );
 }

@@ -1,6 +1,6 @@
 import type { JSX } from 'preact';
 import { useMemo } from 'preact/hooks';
-import { count, keyShare, percent } from '../../src/contract/format.ts';
+import { count, percent } from '../../src/contract/format.ts';
 import { type RingPlan, zonesOf } from '../../src/verdicts/plan/ring-plan.ts';
 import {
   type Change,
@@ -10,13 +10,17 @@ import {
 } from '../../src/verdicts/plan/what-if.ts';
 import { address, goTo, linkTo } from '../address.ts';
 import { liveRing, wordsOf } from '../data/ring-plan.ts';
+import { tasks } from '../data/tasks.ts';
 import { Ring } from '../drawings/ring.tsx';
 import { useWidth } from '../drawings/use-width.ts';
 import { moreOrLess } from '../model/load.ts';
 import { hasVisibleMoves, type Track, tracksOf } from '../model/tracks.ts';
+import { movedTasks, outcomeWords } from '../model/what-if.ts';
 import { CoverageBar } from '../parts/coverage-bar.tsx';
+import { Empty } from '../parts/empty.tsx';
 import { Icon } from '../parts/icon.tsx';
 import { Assumed } from '../parts/settings.tsx';
+import { Unanswered } from '../parts/unanswered.tsx';
 import type { ViewProps } from './view.ts';
 
 const RING_SIZE = 360;
@@ -24,62 +28,79 @@ const MAX_ADDED = 20;
 /** Rows beside the drawing, and without one. */
 const MAX_SHARES = 9;
 const MAX_SHARES_ALONE = 20;
-const VISIBLE = 1e-6;
 
 /** What would happen: which keys move, who gains, what stops. Nothing is changed. */
 export function WhatIfPage({ snapshot }: ViewProps): JSX.Element {
   const plan = liveRing.value?.plan;
-  if (plan?.strategy === 'list') {
+  if (plan?.strategy === 'list')
     return (
-      <section class="card empty">
-        <h1 class="sub">This ring places no keys</h1>
-        <p class="small mute">Its tokens decide nothing, so no change moves data.</p>
-      </section>
+      <Empty title="This ring places no keys">
+        Its tokens decide nothing, so no change moves data.
+      </Empty>
     );
-  }
-  if (plan === undefined || plan.placement.tokens.length === 0) {
+  if (plan === undefined || plan.placement.tokens.length === 0)
     return (
-      <section class="card empty">
-        <h1 class="sub">No instance has tokens</h1>
-        <p class="small mute">Come back when the ring holds keys. There is nothing to move yet.</p>
-      </section>
+      <Empty title="No instance has tokens">
+        Come back when the ring holds keys. There is nothing to move yet.
+      </Empty>
     );
-  }
+  if (tasks.isLoading.value) return <p class="waiting">Asking the members …</p>;
   const change = chosenChange(plan);
+  const obstacle = obstacleTo(change, plan);
+  const problem = tasks.problem.value;
   return (
     <section class="grid">
       <Choice plan={plan} change={change} />
-      {change.type === 'remove' && plan.holders.length === 1 ? (
-        <div class="card empty">
-          <h1 class="sub">This is the only instance</h1>
-          <p class="small mute">
-            Without <span class="mono">{change.id}</span> no instance would hold the keys. Add
-            another instance first.
-          </p>
-        </div>
-      ) : (
+      {obstacle === undefined ? (
         <Answer plan={plan} change={change} snapshot={snapshot} />
+      ) : (
+        <Empty title={obstacle[0]}>{obstacle[1]}</Empty>
       )}
+      {problem !== undefined && <Unanswered what="tasks" problem={problem} />}
     </section>
   );
 }
 
-/** The change that the address asks for. What is missing or wrong there gets a value that makes sense. */
+/** The change that the address asks for. What is missing there gets a default. */
 function chosenChange(plan: RingPlan): Change {
   const { choices } = address.value;
-  const zones = zonesOf(plan);
-  const given = choices.get('z') ?? '';
-  const zone = zones.includes(given) ? given : (zones[0] ?? '');
+  const zone = choices.get('z') ?? zonesOf(plan)[0] ?? '';
   const type = choices.get('do');
-  if (type === 'lose' && zones.length > 0) return { type, zone };
-  if (type === 'zone' && zones.length > 0) return { type };
-  if (type === 'remove') {
-    const ids = plan.holders.map(({ id }) => id);
-    const wanted = choices.get('i') ?? '';
-    return { type, id: ids.includes(wanted) ? wanted : (ids[0] ?? '') };
+  if (type === 'lose') return { type, zone };
+  if (type === 'zone') return { type };
+  if (type === 'remove') return { type, id: choices.get('i') ?? plan.holders[0]?.id ?? '' };
+  return { type: 'add', zone, count: Number(choices.get('c') ?? 1) };
+}
+
+/** Why a change cannot be worked out. */
+function obstacleTo(
+  change: Change,
+  plan: RingPlan,
+): readonly [title: string, text: string] | undefined {
+  const zones = zonesOf(plan);
+  if (change.type === 'remove') {
+    if (plan.holders.every(({ id }) => id !== change.id))
+      return [
+        `${change.id} is not in the ring`,
+        'It left, was forgotten, or never joined. Choose another instance.',
+      ];
+    if (plan.holders.length > 1) return undefined;
+    return [
+      'This is the only instance',
+      `Without ${change.id} no instance would hold the keys. Add another instance first.`,
+    ];
   }
-  const wanted = Math.floor(Number(choices.get('c') ?? 1)) || 1;
-  return { type: 'add', zone, count: Math.min(MAX_ADDED, Math.max(1, wanted)) };
+  if (zones.length === 0 && change.type !== 'add')
+    return ['This ring has no zones', 'Choose another change.'];
+  if (change.type === 'zone') return undefined;
+  if (zones.length > 0 ? !zones.includes(change.zone) : change.zone !== '')
+    return [`This ring has no zone ${change.zone}`, 'Choose another zone.'];
+  if (change.type === 'lose' || clamped(change.count) === change.count) return undefined;
+  return ['This number cannot be used', `Add from 1 to ${MAX_ADDED} instances.`];
+}
+
+function clamped(count: number): number {
+  return Math.min(MAX_ADDED, Math.max(1, Math.floor(count) || 1));
 }
 
 function Choice({
@@ -126,7 +147,7 @@ function Choice({
             class="button square"
             aria-label="One less"
             disabled={change.count <= 1}
-            onClick={() => goTo(to({ c: change.count - 1 }))}
+            onClick={() => goTo(to({ c: clamped(change.count - 1) }))}
           >
             <Icon name="minus" />
           </button>
@@ -138,7 +159,7 @@ function Choice({
             class="button square"
             aria-label="One more"
             disabled={change.count >= MAX_ADDED}
-            onClick={() => goTo(to({ c: change.count + 1 }))}
+            onClick={() => goTo(to({ c: clamped(change.count + 1) }))}
           >
             <Icon name="plus" />
           </button>
@@ -164,6 +185,9 @@ function Choice({
           value={change.id}
           onChange={(event) => goTo(to({ i: event.currentTarget.value }))}
         >
+          {plan.holders.every(({ id }) => id !== change.id) && (
+            <option disabled>{change.id}</option>
+          )}
           {plan.holders.map(({ id }) => (
             <option key={id} value={id}>
               {id}
@@ -187,11 +211,17 @@ function Answer({
     return outcomeOf(plan, change, (id) => healthy.has(id));
   }, [plan, question, health]);
   const tracks = useMemo(() => tracksOf(outcome.plan, plan), [outcome, plan]);
-  const { coverage, moved } = outcome;
-  const [lost] = coverage;
-  const [lostNow] = cluster.keys;
+  const { coverage } = outcome;
+  const workers = tasks.view.value?.workers;
+  const { headline, detail, isBad } = outcomeWords(
+    change,
+    outcome,
+    cluster,
+    workers && movedTasks(change, plan, workers),
+  );
   const isLoss = change.type === 'lose';
-  const isDrawn = isLoss || hasVisibleMoves(tracks);
+  // The drawing shows replicas, and a task need not run where they are.
+  const isDrawn = workers === undefined && (isLoss || hasVisibleMoves(tracks));
   const { rf, needed } = cluster.ring;
   return (
     <div class="card hero flipped" data-drawn={isDrawn}>
@@ -200,27 +230,11 @@ function Answer({
       )}
       <div class="answer">
         <p class="small mute">{changeWords(change, plan)}</p>
-        <h1>
-          {isLoss
-            ? lost > VISIBLE
-              ? `${keyShare(lost)} of the keys could not be written`
-              : 'Every key could still be written'
-            : `${percent(moved)} of the data moves`}
-        </h1>
-        <p class="mute">
-          {isLoss ? (
-            'Nothing moves: the ring waits for a zone to come back.'
-          ) : lost > lostNow + VISIBLE ? (
-            <span class="bad">{keyShare(lost)} of the keys could not be written.</span>
-          ) : lost < lostNow - VISIBLE ? (
-            `${keyShare(lostNow - lost)} of the keys could be written again.`
-          ) : (
-            'Every key that can be written now stays writable.'
-          )}
-        </p>
+        <h1>{headline}</h1>
+        <p class={isBad ? 'bad' : 'mute'}>{detail}</p>
         <Assumed text={cluster.assumed} />
         <CoverageBar keys={coverage} rf={rf} needed={needed} />
-        {outcome.shares.length > 0 && (
+        {outcome.shares.length > 0 && workers === undefined && (
           <Shares
             shares={outcome.shares}
             digits={instances.length > 100 ? 2 : 1}
@@ -284,7 +298,7 @@ function Picture({
             size={Math.min(RING_SIZE, width)}
             label={
               isLoss
-                ? `${left} of ${plan.holders.length} instances would take writes`
+                ? `${left} of ${plan.holders.length} instances would serve`
                 : `${percent(moved)} of the data would move`
             }
             toneOf={toneOf}
@@ -299,7 +313,7 @@ function Picture({
             ) : (
               <b>{percent(moved)}</b>
             )}
-            <span>{isLoss ? 'take writes' : 'moves'}</span>
+            <span>{isLoss ? 'serve' : 'moves'}</span>
           </Ring>
         )}
         <ul class="legend" aria-label="Colours">
@@ -312,7 +326,7 @@ function Picture({
           {left < plan.holders.length && (
             <li>
               <i class="swatch" data-fill="bad-fill" />
-              takes no writes
+              does not serve
             </li>
           )}
           <li>

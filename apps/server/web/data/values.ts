@@ -1,0 +1,151 @@
+import { computed, effect, type ReadonlySignal, signal } from '@preact/signals';
+import type { Problem } from '../../src/contract/schema/common.ts';
+import type { JsonValue } from '../../src/contract/schema/values.ts';
+import { valueVersion } from '../../src/contract/value-version.ts';
+import { address } from '../address.ts';
+import { adminToken, change, problemIn, read, urlOf } from './api.ts';
+import { readStream } from './stream.ts';
+
+/** A burst of changes is drawn once. */
+const DRAW_MS = 100;
+/** The time that a write of this page gets to come back in the stream. */
+const ECHO_MS = 1000;
+
+const ENDED: Problem = {
+  type: 'about:blank',
+  title: 'No stream',
+  status: 0,
+  detail: 'The node has refused or ended the stream of changes.',
+  next: 'It may have too many watchers.',
+};
+
+/** The JSON of a value; `undefined` if its key has none. */
+export type Json = string | undefined;
+
+interface OwnWrite {
+  readonly json: Json;
+  /** Whether the stream has had the time to report it. */
+  readonly isDue: boolean;
+}
+
+const streamed = signal<ReadonlyMap<string, string> | undefined>(undefined);
+const problem = signal<Problem | undefined>(undefined);
+const ownWrites = signal<ReadonlyMap<string, OwnWrite>>(new Map());
+
+/** The plain values of the node, as its event stream reports them. */
+export const values: {
+  /** The JSON of each value, by key; `undefined` until all have arrived. */
+  readonly texts: ReadonlySignal<ReadonlyMap<string, string> | undefined>;
+  /** Why they are not live. */
+  readonly problem: ReadonlySignal<Problem | undefined>;
+  /** The writes of this page that have lost against another. */
+  readonly replaced: ReadonlySignal<readonly { readonly key: string; readonly json: Json }[]>;
+} = {
+  texts: computed(() => {
+    if (streamed.value === undefined) return undefined;
+    const all = new Map(streamed.value);
+    for (const [key, { json, isDue }] of ownWrites.value) {
+      if (isDue && problem.value === undefined) continue;
+      if (json === undefined) all.delete(key);
+      else all.set(key, json);
+    }
+    return all;
+  }),
+  problem,
+  replaced: computed(() =>
+    [...ownWrites.value].flatMap(([key, { json }]) => {
+      const texts = values.texts.value;
+      return texts === undefined || texts.get(key) === json ? [] : { key, json };
+    }),
+  ),
+};
+
+/** Writes or deletes a value, unless the node has another than `replaces`. */
+export async function writeValue(
+  { key, json, replaces }: { readonly key: string; readonly json: Json; readonly replaces: Json },
+  token: string,
+): Promise<void> {
+  const url = urlOf(pathOf(key), { replaces: valueVersion(replaces) });
+  const method = json === undefined ? 'DELETE' : 'PUT';
+  const { value } = await change<JsonValue>({ method, url, body: json }, token);
+  const write = { json: json && JSON.stringify(value), isDue: false };
+  setOwnWrite(key, write);
+  setTimeout(() => {
+    if (ownWrites.value.get(key) === write) setOwnWrite(key, { ...write, isDue: true });
+  }, ECHO_MS);
+}
+
+/** Asks the node for a value that the stream may not have reported yet. */
+export async function readValue(key: string): Promise<Json> {
+  const found = await read<readonly JsonValue[]>('kv', { prefix: key });
+  return JSON.stringify(found.find((one) => one.key === key)?.value);
+}
+
+/** Stops comparing a key with what this page wrote. */
+export function dismissWrite(key: string): void {
+  ownWrites.value = new Map([...ownWrites.value].filter(([other]) => other !== key));
+}
+
+/** Keeps {@link values} current in their view. After a write it does so in all views, since another may still win. */
+export function followValues(): void {
+  const isNeeded = computed(() => address.value.path[0] === 'values' || ownWrites.value.size > 0);
+  effect(() => {
+    if (!isNeeded.value) {
+      streamed.value = undefined;
+      problem.value = undefined;
+      return;
+    }
+    const stop = new AbortController();
+    follow(adminToken.value, stop.signal);
+    return () => stop.abort();
+  });
+}
+
+function follow(token: string, signal: AbortSignal): void {
+  let all = new Map<string, string>();
+  let isSynced = false;
+  let draw: number | undefined;
+  const changed = (): void => {
+    if (draw !== undefined) return;
+    draw = window.setTimeout(() => {
+      draw = undefined;
+      if (isSynced && !signal.aborted) streamed.value = new Map(all);
+    }, DRAW_MS);
+  };
+  const handlers = {
+    // A new stream names no key that was deleted since the last one, so it starts from nothing.
+    open: () => {
+      all = new Map();
+      isSynced = false;
+    },
+    put: (data: string) => {
+      const { key, value }: JsonValue = JSON.parse(data);
+      all.set(key, JSON.stringify(value));
+      changed();
+    },
+    delete: (data: string) => {
+      all.delete(JSON.parse(data).key);
+      changed();
+    },
+    synced: () => {
+      isSynced = true;
+      streamed.value = new Map(all);
+      problem.value = undefined;
+    },
+    error: async () => {
+      isSynced = false;
+      // An EventSource does not show the answer, so this asks for a list that is always empty.
+      const reason = await read('kv', { prefix: '\n' }).then(() => ENDED, problemIn);
+      if (!isSynced && !signal.aborted) problem.value = reason;
+    },
+  };
+  readStream({ url: urlOf('kv-events'), token }, handlers, signal);
+}
+
+function setOwnWrite(key: string, write: OwnWrite): void {
+  ownWrites.value = new Map(ownWrites.value).set(key, write);
+}
+
+function pathOf(key: string): string {
+  return `kv/${encodeURIComponent(key.toWellFormed())}`;
+}
