@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { randomBytes } from 'node:crypto';
 import { eventually } from '../harness/eventually.ts';
 import { Namespace, WAIT_LIMIT_MS } from './namespace.ts';
 
@@ -9,6 +10,10 @@ export const SERVER_CHECKS: Readonly<Record<string, () => Promise<void>>> = {
   /** Three members form a ring, and a fourth that is deleted while it starts leaves nothing in it. */
   async 'ml-server'() {
     await using namespace = await Namespace.create('servers');
+    const literals = ['secret', 'token'].map(
+      (name) => `--from-literal=${name}=${randomBytes(32).toString('hex')}`,
+    );
+    await namespace.kubectl('create secret generic ml-server', ...literals);
     await namespace.apply('deploy/kubernetes/ml-server.yaml');
     await namespace.settled(3);
     await namespace.kubectl('scale statefulset/ml-server --replicas 4');
