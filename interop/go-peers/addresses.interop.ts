@@ -174,7 +174,10 @@ describe('an advertised address behind a port forwarder', () => {
     await eventually(async () => expect(await alive()).toBe(true), {
       what: 'the hidden node is alive again once the forwarder is back',
     });
-    expect(again.connections).toBeGreaterThan(0);
+    // The hidden node may have refuted the suspicion over a connection of its own.
+    await eventually(() => expect(again.connections).toBeGreaterThan(0), {
+      what: 'the hidden node is dialled through the forwarder again',
+    });
   });
 });
 

@@ -79,7 +79,8 @@ async function allHold(prefix: string, ids: readonly string[]): Promise<void> {
 }
 
 async function forget(member: TsMember, id: string): Promise<void> {
-  const body = new URLSearchParams({ forget: id });
+  // Its heartbeat is fresh, so the page takes it for alive.
+  const body = new URLSearchParams({ forget: id, force: 'true' });
   const { status } = await member.node.http.request('/ring', { method: 'POST', body });
   expect(status).toBe(302);
 }

@@ -99,7 +99,7 @@ test('a task can await the leave of its own store, which finds the task in the s
     const kv = await joinKv({ name: 'a', host: '127.0.0.1', port: 0, join: [] });
     const ring = await joinRing({ kv, name: 'workers', flushTimeoutMs: 3_600_000 });
     ring.runPerKey(['key'], async () => {
-      await kv.leave({ timeoutMs: 3_600_000 });
+      await kv.leave();
       console.log(true);
       process.exit();
     });`);
