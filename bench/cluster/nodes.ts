@@ -46,7 +46,7 @@ export class Nodes {
   }): Promise<string> {
     const { first, count, total } = options;
     const seed = await startNode(first, options.join);
-    const address = seed.cluster.kv.identity.addr;
+    const address = seed.kv.identity.addr;
     const join = options.join || address;
     const nodes = [seed];
     for (let at = 1; at < count; at += START_WIDTH) {
@@ -54,7 +54,7 @@ export class Nodes {
       nodes.push(...(await Promise.all(indexes.map((index) => startNode(first + index, join)))));
     }
     this.#nodes = nodes;
-    await this.#until('members', total, ({ cluster }) => cluster.members().length);
+    await this.#until('members', total, ({ kv }) => kv.memberlist?.members().length ?? 0);
     return address;
   }
 
@@ -161,7 +161,7 @@ export class Nodes {
 async function startNode(index: number, join: string): Promise<Node> {
   const id = `node-${String(index).padStart(3, '0')}`;
   const member = await startMember(id, join === '' ? [] : [join]);
-  return { ...member, id, index, client: member.cluster.kv.client(ringCodec), stampUnixS: 0 };
+  return { ...member, id, index, client: member.kv.client(ringCodec), stampUnixS: 0 };
 }
 
 function nextStamp(node: Node): number {
@@ -172,7 +172,7 @@ function instanceOf(node: Node, tokens: number, nowUnixS: number): InstanceDesc 
   node.stampUnixS = nowUnixS;
   return InstanceDesc.of({
     id: node.id,
-    addr: node.cluster.kv.identity.addr,
+    addr: node.kv.identity.addr,
     tokens: Tokens.of(tokensOf(node.index, tokens)),
     registeredUnixS: nowUnixS,
     heartbeatUnixS: nowUnixS,

@@ -1,16 +1,16 @@
-import { tcpTransportOptions } from '@ml/cluster/config';
-import type { ClusterNode } from '@ml/cluster/core';
 import { resolveConfig } from '@ml/config';
 import { nodeResolver } from '@ml/dns-discovery/node';
+import type { MemberlistKv } from '@ml/kv';
 import { promRegisterer } from '@ml/metrics/prom';
 import { nodeRuntime } from '@ml/runtime/node';
 import { createTcpTransport } from '@ml/transport/node';
 import { Registry } from 'prom-client';
+import { tcpTransportOptions } from '../src/config/flags/cluster.ts';
 import { serverSection } from '../src/config/server-config.ts';
 import { ClusterMember } from '../src/member/member.ts';
 
 export interface BenchMember {
-  readonly cluster: ClusterNode;
+  readonly kv: MemberlistKv;
   /** The sum over all series of a metric. */
   sum(metric: string): Promise<number>;
 }
@@ -31,7 +31,7 @@ export async function startMember(
   const runtime = nodeRuntime();
   const registry = new Registry();
   const metrics = promRegisterer(registry);
-  const { cluster } = new ClusterMember({
+  const { kv } = new ClusterMember({
     config,
     hostname,
     runtime,
@@ -40,10 +40,10 @@ export async function startMember(
     transport: await createTcpTransport({ ...tcpTransportOptions(config), runtime, metrics }),
     resolver: nodeResolver({ random: runtime.random }),
   });
-  await cluster.start();
+  await kv.start();
   const sum = async (metric: string): Promise<number> => {
     const { values = [] } = (await registry.getSingleMetric(metric)?.get()) ?? {};
     return values.reduce((total, { value }) => total + value, 0);
   };
-  return { cluster, sum };
+  return { kv, sum };
 }

@@ -101,7 +101,7 @@ export class ScriptedCluster implements Faults {
     const due = [...this.#processes.values()].filter(
       ({ isBeating }, at) => isBeating && (step === 0 || (at + step) % HEARTBEAT_STEPS === 0),
     );
-    const client = this.member.cluster.kv.client(ringCodec);
+    const client = this.member.kv.client(ringCodec);
     const writes = [...groupBy(due, ({ key }) => key)].map(([key, beating]) =>
       client.cas(key, (desc = RingDesc.empty) =>
         beating.reduce((ring, { entry }) => ring.set(entry.with({ heartbeatUnixS })), desc),
@@ -144,7 +144,7 @@ export class ScriptedCluster implements Faults {
     const process = this.#processes.get(id);
     if (process !== undefined) process.state = state;
     const unixMs = this.runtime.clock.unixMs();
-    this.member.cluster.journal.add({ unixMs, subject: id, state, ...entry });
+    this.member.kv.journal.add({ unixMs, subject: id, state, ...entry });
   }
 
   /** Returns the names of the ingesters in each zone. */

@@ -1,9 +1,9 @@
-import { clusterOptions } from '@ml/cluster/config';
-import { prepareCluster } from '@ml/cluster/core';
 import { resolveConfig } from '@ml/config';
 import { expect, onTestFinished, test } from 'vitest';
 import { readConfig, readFlags } from '../src/cli/read-config.ts';
+import { clusterOptions } from '../src/config/flags/cluster.ts';
 import { serverSection } from '../src/config/server-config.ts';
+import { prepareStore } from '../src/member/store.ts';
 import { SimCluster } from './support/cluster.ts';
 import { pyroscope } from './support/product-cluster.ts';
 
@@ -15,7 +15,7 @@ function installations() {
   onTestFinished(() => sim[Symbol.asyncDispose]());
   const start = async (nodeName, host, joinMembers = []) => {
     const memberlist = { nodeName, randomizeNodeName: false, joinMembers };
-    const cluster = prepareCluster({
+    const cluster = prepareStore({
       ...clusterOptions(resolveConfig(serverSection, { memberlist }), nodeName),
       runtime: sim.runtime.node(nodeName),
       transport: sim.network.transport({ host, port: 7946 }),
@@ -48,7 +48,7 @@ function installations() {
   const views = async (...clusters) => {
     await sim.runtime.runFor(150_000);
     return clusters.map((one) =>
-      one
+      one.memberlist
         .members()
         .map(({ name }) => name)
         .sort()
@@ -130,7 +130,7 @@ test('a lost machine among the URLs does not keep it from joining', async () => 
   const [a] = [await start('a', A), await start('b', B)];
   sim.network.partition(['10.0.0.1'], [B]);
   await observe([A, B]);
-  expect(a.members()).toHaveLength(2);
+  expect(a.memberlist.members()).toHaveLength(2);
 });
 
 test('a host that joins the cluster later is no outsider', async () => {

@@ -1,6 +1,6 @@
-import { clusterOptions, tcpTransportOptions } from '@ml/cluster/config';
 import { describeOptions, loadConfig } from '@ml/config';
 import { expect, test } from 'vitest';
+import { clusterOptions, tcpTransportOptions } from '../src/config/flags/cluster.ts';
 import { serverSection } from '../src/config/server-config.ts';
 
 /** Switches without which the options beside them have no effect. */

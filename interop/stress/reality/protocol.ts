@@ -1,5 +1,4 @@
-import type { ClusterConfig } from '@ml/cluster/config';
-import type { RingFlags } from '@ml/ring/config';
+import type { ClusterConfig, RingFlags } from '@ml/server/flags';
 
 /** Starts a member in the process, in which none runs. Answers when it is up. */
 export interface StartRequest {

@@ -1,9 +1,6 @@
 import { readFileSync } from 'node:fs';
-import { loadConfig, resolveConfig } from '@ml/config';
-import { joinEntries } from '@ml/dns-discovery';
 import { snappyDecode } from '@ml/wire';
 import { describe, expect, test } from 'vitest';
-import { memberlistKvSection } from '../src/config.ts';
 import { Beacons, beaconsCodec } from '../src/grafana.ts';
 import { CodecError } from '../src/index.ts';
 import { fromHex } from './support/bytes.ts';
@@ -27,10 +24,6 @@ interface Recorded {
     readonly local_cas: boolean;
     readonly now: number;
     readonly limit_ms: number | null;
-    readonly flags?: readonly string[];
-    readonly values?: readonly string[];
-    readonly yaml: string;
-    readonly enabled: boolean;
   };
   readonly expect: {
     readonly error: string | boolean | null;
@@ -42,7 +35,6 @@ interface Recorded {
     readonly left: List;
     readonly removed: number;
     readonly total: number;
-    readonly members: readonly string[];
   };
 }
 
@@ -104,29 +96,6 @@ describe('beacons, K-61', () => {
       { id: '18446744073709551615', published_at: 1, deleted_at: 0, published_by: 'a' },
     ]);
     expect(beaconsCodec.decode(beaconsCodec.encode(beacons))).toEqual(beacons);
-  });
-});
-
-describe('settings are refused where dskit refuses them', () => {
-  test.each([...records('config/'), ...records('routing_config/')])(
-    '$name',
-    ({ input, expect: { error } }) => {
-      const load = () =>
-        input.flags === undefined
-          ? resolveConfig(memberlistKvSection, { zoneAwareRouting: input })
-          : loadConfig(memberlistKvSection, { argv: input.flags });
-      if (error === null) expect(load).not.toThrow();
-      else expect(load).toThrow(expect.objectContaining({ code: 'ML_CONFIG' }));
-    },
-  );
-});
-
-describe('join lists lead to the members that they do in dskit, without blanks, K-36', () => {
-  test.each(records('join_list/'))('$name', ({ input, expect: { members } }) => {
-    const argv = input.values?.map((value) => `-memberlist.join=${value}`);
-    const config = loadConfig(memberlistKvSection, argv ? { argv } : { yaml: input.yaml });
-    const wanted = members.flatMap((entry) => entry.split(',')).map((entry) => entry.trim());
-    expect(joinEntries(config.joinMembers)).toEqual(wanted.filter((entry) => entry !== ''));
   });
 });
 

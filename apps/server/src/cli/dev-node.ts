@@ -24,16 +24,16 @@ export class DevNode implements AsyncDisposable {
     config: ServerConfig,
     { killed, ...options }: DevNodeOptions & { readonly killed: AbortController },
   ) {
-    const { cluster } = server.member;
-    this.name = cluster.kv.name;
+    const { kv, gossipAddress } = server.member;
+    this.name = kv.name;
     this.url = server.url;
     this.httpPort = server.httpPort;
-    this.address = cluster.address;
+    this.address = gossipAddress;
     // Others know the node by this address, and only a node that has left may come back with another one.
     this.#config = {
       ...config,
       server: { ...config.server, httpListenPort: server.httpPort },
-      memberlist: { ...config.memberlist, bindPort: cluster.address.port },
+      memberlist: { ...config.memberlist, bindPort: gossipAddress.port },
     };
     this.#options = { ...options, morePorts: 0 };
     this.#server = server;
@@ -62,7 +62,7 @@ export class DevNode implements AsyncDisposable {
     this.#server = undefined;
     this.#killed.abort();
     // With gossip closed first, it cannot announce its leave. Closing only the server would mark its instance as LEAVING.
-    await server?.member.cluster[Symbol.asyncDispose]();
+    await server?.member.kv[Symbol.asyncDispose]();
     await server?.[Symbol.asyncDispose]();
   }
 

@@ -10,7 +10,6 @@ import {
   rejoinFlags,
   renderYaml,
 } from '@ml/config';
-import { ringKeyOf } from '@ml/ring/config';
 import {
   type Fetched,
   isUrl,
@@ -18,6 +17,7 @@ import {
   readConfigFile,
 } from '../config/config-source.ts';
 import { withDependentDefaults } from '../config/dependent-defaults.ts';
+import { ringKeyOf } from '../config/flags/ring.ts';
 import { configWithoutSecret } from '../config/own-secret.ts';
 import { hasPrintedSecretFile, wasPrintedWhole, withoutJoinWait } from '../config/printed-file.ts';
 import type { RingKnowledge } from '../config/ring-knowledge.ts';

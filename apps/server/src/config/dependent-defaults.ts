@@ -1,5 +1,5 @@
 import { ConfigError } from '@ml/config';
-import { idleClassicFlags, withRingDefaults } from '@ml/ring/config';
+import { idleClassicFlags, withRingDefaults } from './flags/ring.ts';
 import type { ServerConfig } from './server-config.ts';
 
 /** An observer that returns before it has declared its old members dead can merge two installations that swapped addresses. */

@@ -1,6 +1,6 @@
 import { defaultsOf } from '@ml/config';
-import { type RingFlags, ringSection } from '@ml/ring/config';
 import type { Product } from '../products/product.ts';
+import { type RingFlags, ringSection } from './flags/ring.ts';
 
 /** What the operator has told us about the rings, beyond the values of our options. */
 export interface RingKnowledge {

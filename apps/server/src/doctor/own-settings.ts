@@ -1,6 +1,6 @@
-import { clusterOptions } from '@ml/cluster/config';
-import { kvContradictions } from '@ml/kv/config';
-import { ringContradictions } from '@ml/ring/config';
+import { kvContradictions } from '@ml/kv/internal';
+import { clusterOptions } from '../config/flags/cluster.ts';
+import { ringContradictions } from '../config/flags/instance.ts';
 import type { ServerConfig } from '../config/server-config.ts';
 import type { Diagnosis } from './diagnosis.ts';
 

@@ -33,7 +33,7 @@ export function causesOf(snapshot: ClusterSnapshot, availability: Availability):
 function noSeeds({ watch }: ClusterSnapshot): Cause {
   return {
     kind: 'no-seeds',
-    cause: `${watch.cluster.kv.name} has no address to join, and no member has joined it.`,
+    cause: `${watch.kv.name} has no address to join, and no member has joined it.`,
     fix: 'Set -memberlist.join to the gossip address of a member, or give -product.config a URL: a file does not show the addresses that flags pass.',
   };
 }

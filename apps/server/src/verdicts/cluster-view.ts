@@ -22,9 +22,9 @@ export function clusterView(snapshot: ClusterSnapshot): ClusterView {
   const product = productView(watch, rings);
   const issues = issuesOf(snapshot);
   return {
-    self: watch.cluster.kv.name,
+    self: watch.kv.name,
     instance: watch.ownId,
-    label: watch.cluster.kv.label,
+    label: watch.kv.label,
     now: unixMs,
     startedAt: watch.startUnixMs,
     ring: {
@@ -112,7 +112,7 @@ function ringSummary(snapshot: ClusterSnapshot): RingSummary {
 }
 
 function partitionRings(
-  { cluster: { kv } }: ClusterWatch,
+  { kv }: ClusterWatch,
   rings: readonly ClusterSnapshot[],
 ): ClusterView['partitionRings'] {
   return kv.keysOf(partitionRingCodec).flatMap((key) => {

@@ -36,7 +36,7 @@ export function podCommand(
     (members.find(({ state }) => state === 'alive') ?? members.at(-1))?.address.host ??
     watch.services.flatMap(({ pods }) => pods).find(({ id }) => id === pod)?.ip;
   if (isOnKubernetes && KUBECTL[question] && pod !== host) {
-    const namespace = /\.([a-z\d-]+)\.svc\b/.exec(watch.cluster.kv.seeds.entries.join())?.[1];
+    const namespace = /\.([a-z\d-]+)\.svc\b/.exec(watch.kv.seeds.entries.join())?.[1];
     return commandOf(
       `kubectl ${namespace ? `--namespace=${namespace} ` : ''}${KUBECTL[question]}`,
       [pod],

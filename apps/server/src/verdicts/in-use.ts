@@ -14,13 +14,13 @@ const MARGIN_MS = 5000;
  * @param sinceUnixMs since when this node has seen it ready.
  */
 export function notInUse(
-  { knowledge, cluster }: ClusterWatch,
+  { knowledge, kv }: ClusterWatch,
   component: string | undefined,
   sinceUnixMs: number | undefined,
 ): string | undefined {
   const lookupMs = knowledge.product?.lookupMs[component ?? ''];
   if (!lookupMs) return undefined;
-  const unixMs = cluster.kv.runtime.clock.unixMs();
+  const unixMs = kv.runtime.clock.unixMs();
   if (unixMs - (sinceUnixMs ?? unixMs) >= lookupMs + MARGIN_MS) return undefined;
   return `may not be in use yet (this node has seen it ready for under ${(lookupMs + MARGIN_MS) / 1000} s, and its clients look pods up every ${lookupMs / 1000} s)`;
 }

@@ -1,3 +1,4 @@
+import { readinessOf } from '@ml/kv/internal';
 import { formatAddress } from '@ml/transport';
 import { groupBy } from '../contract/group-by.ts';
 import type { Issue } from '../contract/schema/cluster.ts';
@@ -113,7 +114,7 @@ export function instanceIssue(snapshot: ClusterSnapshot, position: number): Issu
     return { ...common, kind: 'stuck', since: silentSince, detail };
   }
   if (isFresh && member.state === 'suspect') {
-    const refuted = snapshot.watch.cluster.journal
+    const refuted = snapshot.watch.kv.journal
       .entries({ sinceUnixMs: unixMs - SUSPICION_LOOKBACK_MS, untilUnixMs: unixMs })
       .filter(({ kind, subject }) => kind === 'refuted' && subject === member.member.name).length;
     const detail =
@@ -164,7 +165,7 @@ function driftIssue({ ring, observed, members, isDown, watch }: ClusterSnapshot)
   const { factor, zones, timeoutMs } = ring.rules;
   if (settings.size > 0 && !settings.has(watch.ownId ?? '')) {
     const told = { factor: factor.value, zones: zones.value, timeoutMs: timeoutMs.value };
-    settings.set(watch.cluster.kv.name, observerSettings(told));
+    settings.set(watch.kv.name, observerSettings(told));
   }
   const found = differences(settings);
   if (found.length === 0) return [];
@@ -176,11 +177,11 @@ function driftIssue({ ring, observed, members, isDown, watch }: ClusterSnapshot)
 
 /** This node sees no other member although it has addresses to join. */
 function aloneIssue({ watch, observed }: ClusterSnapshot): readonly Issue[] {
-  const tried = observed.isNow ? watch.cluster.kv.isolation : undefined;
+  const tried = observed.isNow ? watch.kv.isolation : undefined;
   if (tried === undefined) return [];
-  const readiness = watch.cluster.readiness();
-  const { name } = watch.cluster.kv;
-  const lastOther = watch.cluster.journal
+  const readiness = readinessOf(watch.kv);
+  const { name } = watch.kv;
+  const lastOther = watch.kv.journal
     .entries()
     .find(({ kind, subject }) => ['died', 'left'].includes(kind) && subject !== name);
   return [
@@ -198,8 +199,8 @@ function aloneIssue({ watch, observed }: ClusterSnapshot): readonly Issue[] {
 
 /** No other member can reach this node, so it declares them dead, and they declare it dead. */
 function unreachableIssue({ watch, observed }: ClusterSnapshot): readonly Issue[] {
-  const { journal } = watch.cluster;
-  const readiness = watch.cluster.readiness();
+  const { journal } = watch.kv;
+  const readiness = readinessOf(watch.kv);
   if (!observed.isNow || readiness.type === 'ready' || readiness.stage !== 'reach') return [];
   const first = journal.entries().findLast(({ kind }) => kind === 'unreachable');
   const since = first?.unixMs ?? watch.startUnixMs;

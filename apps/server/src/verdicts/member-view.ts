@@ -6,7 +6,7 @@ import { type MemberSnapshot, memberSnapshots } from '../watch/member-snapshots.
 
 /** The answer of `/members`. */
 export function memberViews(watch: ClusterWatch): readonly MemberView[] {
-  return memberSnapshots(watch.members, watch.cluster.journal.entries(), undefined)
+  return memberSnapshots(watch.members, watch.kv.journal.entries(), undefined)
     .map((snapshot) => memberView(watch, snapshot))
     .sort((a, b) => (a.name < b.name ? -1 : Number(a.name > b.name)));
 }

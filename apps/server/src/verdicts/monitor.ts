@@ -68,7 +68,7 @@ export function monitorVerdicts(watch: ClusterWatch, metrics: Registerer): void 
     scraped = undefined;
     const isDue = polls++ % PRODUCT_EVERY === 0 || watch.events !== events;
     events = watch.events;
-    const unixMs = watch.cluster.kv.runtime.clock.unixMs();
+    const unixMs = watch.kv.runtime.clock.unixMs();
     if (!isDue && judged !== undefined && isCalmSince(judged, unixMs)) return;
     const rings = snapshotsOf(watch, isDue ? undefined : 1);
     [judged] = rings;
@@ -189,7 +189,7 @@ function predatesInstances({ ring, observed }: ClusterSnapshot): boolean {
 
 /** The first `count` rings now. Default: all. */
 function snapshotsOf(watch: ClusterWatch, count?: number): readonly ClusterSnapshot[] {
-  const unixMs = watch.cluster.kv.runtime.clock.unixMs();
+  const unixMs = watch.kv.runtime.clock.unixMs();
   const everyone = membersAt(watch);
   return watch.rings
     .slice(0, count)

@@ -23,7 +23,7 @@ export function recordVerdicts(watch: ClusterWatch, product: ProductView, unixMs
     const isNews = last !== undefined || isTrouble;
     const entry = isNews ? { unixMs, kind: KINDS[state], subject: path, text } : undefined;
     history.add(period, entry);
-    if (entry !== undefined) watch.cluster.journal.add(entry);
+    if (entry !== undefined) watch.kv.journal.add(entry);
   }
 }
 

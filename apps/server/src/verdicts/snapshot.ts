@@ -1,3 +1,4 @@
+import { readinessOf } from '@ml/kv/internal';
 import type { InstanceDesc } from '@ml/ring';
 import type { InstanceView } from '../contract/schema/instances.ts';
 import { withoutSuffix } from '../member/member-name.ts';
@@ -42,7 +43,7 @@ export interface ClusterSnapshot {
 
 /** The members of the cluster at a point in time. Undefined: now. */
 export function membersAt(watch: ClusterWatch, atUnixMs?: number): readonly MemberSnapshot[] {
-  const members = memberSnapshots(watch.members, watch.cluster.journal.entries(), atUnixMs);
+  const members = memberSnapshots(watch.members, watch.kv.journal.entries(), atUnixMs);
   const probes = atUnixMs === undefined ? watch.memberProbes : undefined;
   return probes ? members.map((one) => withProbe(watch, one, probes.of(one.member.name))) : members;
 }
@@ -77,7 +78,7 @@ function withProbe(
 /** Whether a process that has served shows signs of life since its port began to refuse. */
 function runsOn(watch: ClusterWatch, { member, state }: MemberSnapshot, probe: Probe): boolean {
   if (probe.hasServed !== true || state === 'dead' || state === 'left') return false;
-  const unixMs = watch.cluster.kv.runtime.clock.unixMs();
+  const unixMs = watch.kv.runtime.clock.unixMs();
   const entries = watch.rings.flatMap((ring) => {
     const instance = ring.stored.get(member.name) ?? ring.stored.get(withoutSuffix(member.name));
     return instance === undefined ? [] : { ring, instance };
@@ -235,9 +236,9 @@ export function isOverdue(ring: RingWatch, instance: InstanceDesc, unixMs: numbe
 
 /** Whether this node has lost the others, so that its view may be stale. */
 export function isPartitioned({ watch, observed }: ClusterSnapshot): boolean {
-  const readiness = watch.cluster.readiness();
+  const readiness = readinessOf(watch.kv);
   const isUnreachable = readiness.type !== 'ready' && readiness.stage === 'reach';
-  return observed.isNow && (watch.cluster.kv.isolation !== undefined || isUnreachable);
+  return observed.isNow && (watch.kv.isolation !== undefined || isUnreachable);
 }
 
 /** Whether the instance at `position` takes writes: it is ACTIVE, sends heartbeats, and its member is not gone. */

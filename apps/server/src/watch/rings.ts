@@ -1,7 +1,7 @@
 import type { MemberlistKv } from '@ml/kv';
 import { ringCodec } from '@ml/ring';
-import { ownRingOf, type RingFlags, shortRingName } from '@ml/ring/config';
 import { RingDesc } from '@ml/ring/model';
+import { ownRingOf, type RingFlags, shortRingName } from '../config/flags/ring.ts';
 
 /** A ring that pages and the API can show. */
 export interface KnownRing {

@@ -1,7 +1,7 @@
-import { observedRingsOf, ownRingOf, type RingFlags } from '@ml/ring/config';
 import { RingDesc } from '@ml/ring/model';
 import { journalChanges, RingInspection } from '@ml/ring/page';
 import { partitionRingCodec } from '@ml/ring/partition';
+import { observedRingsOf, ownRingOf, type RingFlags } from '../config/flags/ring.ts';
 import type { RingKnowledge } from '../config/ring-knowledge.ts';
 import type { ClusterMember } from '../member/member.ts';
 import { withoutSuffix } from '../member/member-name.ts';
@@ -84,7 +84,7 @@ export class WatchedRings {
     this.#observe(ownRingOf(flags));
     if (!this.#dataKeys().includes(this.#dataKey ?? '')) this.#dataKey = undefined;
     this.refresh();
-    const known = knownRings(this.#member.cluster.kv, flags);
+    const known = knownRings(this.#member.kv, flags);
     const names = new Map(known.map((ring) => [ring.key, this.#nameOf(ring, known)]));
     for (const ring of this.#rings.values()) {
       ring.isJoined ||= this.#observed.has(ring.key);
@@ -122,9 +122,9 @@ export class WatchedRings {
     const ownId = (): string | undefined => this.#watch.ownId;
     const own = ownRingOf(flags);
     const { showsWorkers = false } = this.#watch.knowledge;
-    const all = knownRings(this.#member.cluster.kv, flags);
+    const all = knownRings(this.#member.kv, flags);
     // The console has no ring of its own. The empty one of its flags stands in until it finds another.
-    const dropsOwn = showsWorkers && all.length > 1 && !this.#member.cluster.kv.entry(own.key);
+    const dropsOwn = showsWorkers && all.length > 1 && !this.#member.kv.entry(own.key);
     const joined = dropsOwn ? [] : [own, ...observedRingsOf(flags)];
     const known = dropsOwn ? all.slice(1) : all;
     const choices = [
@@ -136,13 +136,13 @@ export class WatchedRings {
     const startUnixMs = this.#now();
     for (const choice of choices) {
       const { name, key } = choice;
-      if (showsWorkers && this.#member.cluster.kv.entry(key)) this.#observe(choice);
+      if (showsWorkers && this.#member.kv.entry(key)) this.#observe(choice);
       if (this.#rings.has(key)) continue;
       const isJoined = showsWorkers || joined.some((ring) => ring.key === key);
       const rules = this.#rulesOf(key, RingDesc.empty, undefined);
-      const { clock } = this.#member.cluster.kv.runtime;
+      const { clock } = this.#member.kv.runtime;
       const ring = new RingWatch({ name, key, rules, isJoined, ownId, startUnixMs, clock });
-      ring.see(storedRing(this.#member.cluster.kv, key), startUnixMs);
+      ring.see(storedRing(this.#member.kv, key), startUnixMs);
       this.#review(ring);
       // The ring that this process is a member of has gauges already.
       if (key !== own.key || own.mode === 'observer') this.#measure(ring);
@@ -167,7 +167,7 @@ export class WatchedRings {
   }
 
   #now(): number {
-    return this.#member.cluster.kv.runtime.clock.unixMs();
+    return this.#member.kv.runtime.clock.unixMs();
   }
 
   /** The keys of the rings that may take the data: several if the configuration leaves the architecture open. */
@@ -185,7 +185,7 @@ export class WatchedRings {
     if (this.#dataKey !== undefined) return;
     const keys = this.#dataKeys();
     const isUnwatched = (key: string): boolean =>
-      !this.#rings.has(key) && ringIn(this.#member.cluster.kv, key).size > 0;
+      !this.#rings.has(key) && ringIn(this.#member.kv, key).size > 0;
     if (keys.some(isUnwatched)) this.find();
     const inspections = keys.map((key) => this.#rings.get(key)?.now(unixMs).inspection);
     const live = inspections.findIndex((ring) =>
@@ -198,10 +198,7 @@ export class WatchedRings {
     if (this.#observed.has(key)) return;
     this.#observed.add(key);
     this.#member.observeRing({ name, key }).catch((err: unknown) => {
-      this.#member.cluster.kv.runtime.log.warn(
-        { ring: name, err },
-        'the journal will lack this ring',
-      );
+      this.#member.kv.runtime.log.warn({ ring: name, err }, 'the journal will lack this ring');
     });
   }
 
@@ -245,7 +242,7 @@ export class WatchedRings {
       told: this.#watch.members.filter(isInstance).flatMap((member) => toldRing(member, key) ?? []),
       hasZones: new Set(desc.instances.map(({ zone }) => zone)).size > 1,
       periodMs,
-      hasPartitionRing: this.#member.cluster.kv.keysOf(partitionRingCodec).length > 0,
+      hasPartitionRing: this.#member.kv.keysOf(partitionRingCodec).length > 0,
     });
   }
 
@@ -260,7 +257,7 @@ export class WatchedRings {
     this.#silent.set(ring.key, silent);
     if (before === undefined || !isJournaled(ring)) return silent.size;
     for (const entry of silenceEntries(ring, before, silent, unixMs))
-      this.#member.cluster.journal.add(entry);
+      this.#member.kv.journal.add(entry);
     return silent.size;
   }
 }

@@ -333,7 +333,7 @@ test.each([
     cluster.sim.list('10.1.0.3');
     await cluster.start([{ id: 'pyroscope-0' }], RINGS);
     await cluster.runFor(5000);
-    const { name } = cluster.process('pyroscope-0').node.cluster.kv;
+    const { name } = cluster.process('pyroscope-0').node.kv;
     expect(cluster.observer.watch.members.some((one) => one.name === name)).toBe(isFound);
   },
 );

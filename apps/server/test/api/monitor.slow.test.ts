@@ -15,7 +15,7 @@ async function fragile() {
 test('a ring with nothing but punctual heartbeats is judged only at every fifth poll', async () => {
   await using cluster = await fragile();
   // Each judgement reads the journal once.
-  using reads = vi.spyOn(cluster.observer.member.cluster.journal, 'entries');
+  using reads = vi.spyOn(cluster.observer.member.kv.journal, 'entries');
   await cluster.runFor(30_000);
   expect(reads).toHaveBeenCalledTimes(6);
 });
@@ -25,7 +25,7 @@ test.each([0, 2000])(
   async (phaseMs) => {
     await using cluster = await fragile();
     await cluster.runFor(phaseMs);
-    const { kv } = cluster.process('ingester-0').node.cluster;
+    const { kv } = cluster.process('ingester-0').node;
     const tokens = Tokens.of([2 ** 31]);
     const memberless = InstanceDesc.of({ id: 'x', addr: '10.9.0.1:9095', state: 'ACTIVE', tokens });
     for (let beats = 0; beats < 4; beats++) {

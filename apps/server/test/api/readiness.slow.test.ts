@@ -150,7 +150,7 @@ describe('a ring', () => {
     await using cluster = await classic();
     cluster.crash('ingester-0');
     const { watch } = cluster.observer;
-    const { name } = cluster.process('ingester-0').node.cluster.kv;
+    const { name } = cluster.process('ingester-0').node.kv;
     while (watch.memberProbes.of(name).answer === 200) await cluster.runFor(100);
     const { product, issues } = await cluster.view();
     expect(product.unavailable).toMatchObject([{ id: 'ingester-0' }]);
@@ -212,7 +212,7 @@ test('an outage stays in the journal and the history, with its cause and duratio
   for (const id of ['metastore-1', 'metastore-2']) await chart.set(id, 'ready');
   await cluster.runFor(60_000);
   for (let i = 0; i < 2000; i++)
-    cluster.observer.member.cluster.journal.add({
+    cluster.observer.member.kv.journal.add({
       unixMs: failing.now + 50_000,
       kind: 'joined',
       subject: 'x',

@@ -112,7 +112,7 @@ test('a write tries only six segment writers, until the dead ones time out', asy
   expect((await cluster.view()).spare).toBe(5);
   const shares = [];
   for (const { id } of many('segment-writer', 7)) {
-    const { name } = cluster.process(id).node.cluster.kv;
+    const { name } = cluster.process(id).node.kv;
     await chart.set(id, 'crashed');
     cluster.observer.kv.memberlist.declareDead(name);
     shares.push((await cluster.view()).product.writes.failing);

@@ -5,6 +5,7 @@ import { silentLogger } from '@ml/runtime';
 import { afterAll, afterEach, expect, test, vi } from 'vitest';
 import { runDoctor } from '../../src/cli/doctor.ts';
 import { readConfig, readFlags } from '../../src/cli/read-config.ts';
+import { membersOf } from '../../src/member/store.ts';
 import { openServer, type Server } from '../../src/server.ts';
 
 const dir = mkdtempSync(join(tmpdir(), 'ml-closed-'));
@@ -50,7 +51,7 @@ test.each([fileFlag('open'), '-secret.file='])(
     });
     vi.stubEnv('ML_CLUSTER_SECRET', 'plaintext');
     await using server = await start(EVERYWHERE, flag);
-    expect(server.member.cluster.members()).toHaveLength(1);
+    expect(membersOf(server.member.kv)).toHaveLength(1);
   },
 );
 
@@ -61,7 +62,7 @@ function fileOf(name: string, text: string): string {
 
 async function doctorOf(seed: Server, flags: readonly string[]) {
   using write = vi.spyOn(process.stdout, 'write').mockReturnValue(true);
-  const entries = [seed.member.cluster.kv.identity.addr];
+  const entries = [seed.member.kv.identity.addr];
   const code = await runDoctor({ ...read(...flags), entries, json: false });
   return { code, text: String(write.mock.lastCall?.[0]) };
 }

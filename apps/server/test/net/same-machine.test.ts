@@ -3,6 +3,7 @@ import { silentLogger } from '@ml/runtime';
 import { fastify } from 'fastify';
 import { expect, test } from 'vitest';
 import { readConfig, readFlags } from '../../src/cli/read-config.ts';
+import { membersOf } from '../../src/member/store.ts';
 import { openServer } from '../../src/server.ts';
 
 test('an observer beside its product takes other ports, says so, and joins', async ({
@@ -35,7 +36,7 @@ test('an observer beside its product takes other ports, says so, and joins', asy
   });
   await observer.start({ signal: new AbortController().signal });
 
-  expect(observer.member.cluster.members().map(({ name }) => name)).toContain(product.name);
+  expect(membersOf(observer.member.kv).map(({ name }) => name)).toContain(product.name);
   expect(observer.httpPort).not.toBe(httpPort);
   expect(fixes.join()).toMatch(new RegExp(`-memberlist.bind-port.*--url=${observer.url}`));
 });

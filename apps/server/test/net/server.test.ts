@@ -70,7 +70,7 @@ describe('a server', () => {
   test('is joined by a program, which leaves again', async () => {
     await using server = await open();
     await server.start({ signal });
-    const { host, port } = server.member.cluster.address;
+    const { host, port } = server.member.gossipAddress;
     const cluster = await joinCluster({
       name: 'b',
       join: [`${host}:${port}`],
@@ -79,7 +79,7 @@ describe('a server', () => {
       detector: 'grafana',
     });
     await cluster.ready();
-    const names = () => server.member.cluster.kv.status().members.map(({ name }) => name);
+    const names = () => server.member.kv.status().members.map(({ name }) => name);
     expect(names()).toEqual(['a', cluster.self.id]);
     await cluster.leave();
     await cluster.close();

@@ -43,7 +43,7 @@ test('a program reads the values with jsonLww, and a watcher sees what it change
   await server.start({ signal: new AbortController().signal });
   await fetch(`${server.url}/api/v1/kv/flags/a`, { method: 'PUT', body: '[1]' });
   const codec = jsonLww('ml-values');
-  const join = server.member.cluster.kv.identity.addr;
+  const join = server.member.kv.identity.addr;
   await using program = await joinKv({
     host: '127.0.0.1',
     port: 0,

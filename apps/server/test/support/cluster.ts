@@ -41,7 +41,7 @@ export class SimMember {
   }
 
   get kv(): MemberlistKv {
-    return this.member.cluster.kv;
+    return this.member.kv;
   }
 
   /** The ring that it follows; an empty one before the start. */

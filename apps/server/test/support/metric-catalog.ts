@@ -1,10 +1,10 @@
 import { fileURLToPath } from 'node:url';
-import { tcpTransportOptions } from '@ml/cluster/config';
 import { type PartialConfig, resolveConfig } from '@ml/config';
 import { StaticResolver } from '@ml/dns-discovery/testing';
 import { type CatalogEntry, catalog, noMetrics } from '@ml/metrics';
 import { nodeRuntime } from '@ml/runtime/node';
 import { createTcpTransport } from '@ml/transport/node';
+import { tcpTransportOptions } from '../../src/config/flags/cluster.ts';
 import { type ServerConfig, serverSection } from '../../src/config/server-config.ts';
 import { ClusterMember } from '../../src/member/member.ts';
 import { monitorVerdicts } from '../../src/verdicts/monitor.ts';

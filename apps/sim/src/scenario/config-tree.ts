@@ -1,6 +1,6 @@
 import { defaultsOf, loadConfig } from '@ml/config';
-import { idleClassicFlags, withRingDefaults } from '@ml/ring/config';
 import { isRecord } from '@ml/runtime';
+import { idleClassicFlags, withRingDefaults } from '@ml/server/flags';
 import { overlaid, type SimConfig, simSection } from '../world/servers/config.ts';
 
 /** A configuration as YAML has it, not checked yet. */

@@ -1,9 +1,8 @@
 import type { AnyMergeable, Codec } from '@ml/kv';
-import { gossipConfigOf } from '@ml/kv/config';
 import { ringCodec } from '@ml/ring';
-import { ringKeyOf } from '@ml/ring/config';
 import { RingDesc } from '@ml/ring/model';
 import { assert, MlError } from '@ml/runtime';
+import { gossipConfigOf, ringKeyOf } from '@ml/server/flags';
 import type { Check, Snapshot } from '../checks/invariants/check.ts';
 import { incarnationsGrow } from '../checks/invariants/incarnations-grow.ts';
 import { labelsStayApart } from '../checks/invariants/labels-apart.ts';

@@ -1,5 +1,5 @@
 import { sleep } from '@ml/runtime';
-import { EXPLAIN_MS } from '../base/readiness.ts';
+import { EXPLAIN_MS } from '../base/waits.ts';
 import type { FeatureContext } from '../peers/context.ts';
 import type { ClusterStatus } from './status.ts';
 

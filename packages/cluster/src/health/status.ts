@@ -1,4 +1,4 @@
-import type { JoinReadiness } from '../base/readiness.ts';
+import type { JoinReadiness } from '@ml/kv/internal';
 import type { BrokenLink } from '../connections/message-transport.ts';
 import type { ClusterMember } from '../members/members.ts';
 import type { Feature } from '../peers/feature.ts';

@@ -36,7 +36,7 @@ test.each([undefined, 10n])('%s, which JSON cannot hold, is not written', async 
 
 test('one bad item in a full state costs only that item, and is counted and logged', async () => {
   cluster = new TestCluster();
-  const config = { messageHistoryBufferBytes: 10_000 };
+  const config = { historyBytes: 10_000 };
   const node = await cluster.start({ codecs: [strict], config });
   const peer = await RawPeer.create(cluster);
   const value = utf8(

@@ -219,7 +219,7 @@ describe('a CAS', () => {
 
   test('sends only what has changed', async () => {
     const c = fresh();
-    const node = await c.start({ config: { messageHistoryBufferBytes: 10_000 } });
+    const node = await c.start({ config: { historyBytes: 10_000 } });
     await put(c, node, 'k', 'a', 1);
     await put(c, node, 'k', 'b', 2);
     const sent = node.kv.status().sentMessages;
@@ -241,7 +241,7 @@ describe('a CAS', () => {
       ...mapCodec,
       decode: (bytes, known) => known ?? mapCodec.decode(bytes),
     };
-    const config = { messageHistoryBufferBytes: 10_000 };
+    const config = { historyBytes: 10_000 };
     const node = await c.start({ config, codecs: [sparing] });
     await put(c, node, 'k', 'a', 1);
     await put(c, node, 'k', 'b', 2);

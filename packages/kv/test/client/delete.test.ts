@@ -9,7 +9,7 @@ const fresh = (): TestCluster => {
 };
 afterEach(() => cluster.close());
 
-const config = { obsoleteEntriesTimeoutMs: 30_000 };
+const config = { deletedKeyTimeoutMs: 30_000 };
 
 describe('a deleted key', () => {
   test('is remembered until it is purged, one to two timeouts later', async () => {
@@ -106,7 +106,7 @@ describe('a deleted key', () => {
 
   test('is never purged when the timeout is 0', async () => {
     const c = fresh();
-    const node = await c.start({ config: { obsoleteEntriesTimeoutMs: 0 } });
+    const node = await c.start({ config: { deletedKeyTimeoutMs: 0 } });
     await put(c, node, 'k', 'a', 1);
     await node.client.delete('k');
     await c.runtime.runFor(3_600_000);
@@ -140,7 +140,7 @@ describe('a deleted key', () => {
   test('is reported even if it is purged before the next notification', async () => {
     const c = fresh();
     const node = await c.start({
-      config: { obsoleteEntriesTimeoutMs: 1000, notifyIntervalMs: 60_000 },
+      config: { deletedKeyTimeoutMs: 1000, notifyIntervalMs: 60_000 },
     });
     const watch = node.client.watchPrefix('')[Symbol.asyncIterator]();
     const first = watch.next();

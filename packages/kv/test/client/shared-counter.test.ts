@@ -24,7 +24,7 @@ test('a counter adds up what all members add at the same time', async () => {
 
 test('a counter goes on where it was when a process with the same name starts again', async () => {
   cluster = new TestCluster();
-  const config = { randomizeNodeName: false, joinMembers: ['10.0.0.1:7946'] };
+  const config = { randomizeName: false, join: ['10.0.0.1:7946'] };
   const stays = await cluster.start({ codecs, config });
   const first = await cluster.start({ codecs, config }, '10.0.0.7');
   await first.kv.counter('visits').add(5);

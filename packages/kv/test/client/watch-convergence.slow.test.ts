@@ -46,7 +46,7 @@ test.each([1, 2, 3, 4, 5, 6])(
   async (seed) => {
     c = new TestCluster(seed);
     const random = seededRandom(seed);
-    const config = { joinMembers: [`10.0.0.1:${PORT}`], rejoinIntervalMs: 60_000 };
+    const config = { join: [`10.0.0.1:${PORT}`], rejoinIntervalMs: 60_000 };
     // The last one is too small, and evicts keys.
     for (const more of [{}, { notifyIntervalMs: 500 }, { maxKeys: 40 }])
       await c.start({ config, more });

@@ -89,7 +89,7 @@ describe('a watch of a key', () => {
       const c = fresh();
       c.setSeeds();
       const node = await c.start({
-        config: { joinMembers: ['dns+seeds:7946'], maxJoinRetries: 0, notifyIntervalMs },
+        config: { join: ['dns+seeds:7946'], maxJoinRetries: 0, notifyIntervalMs },
       });
       const { seen } = record(node.client.watchKey('k'), 'a');
       await c.runtime.runFor(120_000);

@@ -21,7 +21,7 @@ async function setUp(): Promise<{ c: TestCluster; node: TestNode; peer: RawPeer 
   cluster = new TestCluster();
   const node = await cluster.start({
     codecs: [mapCodec, other, opaqueRingCodec],
-    config: { messageHistoryBufferBytes: 1 << 20 },
+    config: { historyBytes: 1 << 20 },
     more: { maxKeys: 50 },
   });
   return { c: cluster, node, peer: await RawPeer.create(cluster) };

@@ -66,7 +66,7 @@ describe.each(Object.entries(vectorFile.captures))('the recorded run %s', (_, ru
     cluster = new TestCluster();
     const node = await cluster.start({
       codecs: [mapCodec, opaqueRingCodec],
-      config: { label: run.label },
+      config: { gossip: { label: run.label } },
       more: { gossip: { skipLabelCheck: true } },
     });
     const peer = await RawPeer.create(cluster);

@@ -9,7 +9,7 @@ const fresh = (seed?: number): TestCluster => {
 };
 afterEach(() => cluster.close());
 
-const seeds = { joinMembers: [`dns+seeds:${PORT}`] };
+const seeds = { join: [`dns+seeds:${PORT}`] };
 const memberCounts = (nodes: readonly TestNode[]) =>
   nodes.map(({ kv }) => kv.status().members.length);
 
@@ -48,7 +48,7 @@ describe('a cluster of stores', () => {
     const c = fresh();
     const [first] = await c.startMany(3);
     await put(c, first ?? expect.unreachable(), 'k', 'a', 1);
-    const late = c.prepare({ config: { joinMembers: [`10.0.0.1:${PORT}`] } });
+    const late = c.prepare({ config: { join: [`10.0.0.1:${PORT}`] } });
     const value = late.client.get('k');
     await c.settle(late.kv.start());
     expect((await value)?.get('a')).toBe(1);
@@ -57,7 +57,7 @@ describe('a cluster of stores', () => {
   test('spreads changes without gossip, by full exchanges and probes', async () => {
     const c = fresh();
     const nodes = await c.startMany(3, {
-      config: { gossipIntervalMs: 0, pushPullIntervalMs: 1000 },
+      config: { gossip: { gossipIntervalMs: 0, pushPullIntervalMs: 1000 } },
     });
     await put(c, nodes[0] ?? expect.unreachable(), 'k', 'a', 1);
     await c.runtime.runUntil(allSee(nodes, 1), { limitMs: 30_000 });
@@ -67,7 +67,7 @@ describe('a cluster of stores', () => {
 
   test('spreads changes by gossip alone when full exchanges are off', async () => {
     const c = fresh();
-    const nodes = await c.startMany(3, { config: { pushPullIntervalMs: 0 } });
+    const nodes = await c.startMany(3, { config: { gossip: { pushPullIntervalMs: 0 } } });
     const pushes = () =>
       nodes.map((node) => node.metrics.value('memberlist_client_state_pushes_total'));
     await c.runtime.runFor(2000);
@@ -79,7 +79,7 @@ describe('a cluster of stores', () => {
 
   test('spreads a change that is too large for a packet by a full exchange', async () => {
     const c = fresh();
-    const nodes = await c.startMany(2, { config: { pushPullIntervalMs: 5000 } });
+    const nodes = await c.startMany(2, { config: { gossip: { pushPullIntervalMs: 5000 } } });
     const [first, second] = nodes;
     if (first === undefined || second === undefined) return expect.unreachable();
     const large = 'x'.repeat(11 * 1024 * 1024);
@@ -111,7 +111,7 @@ describe('a cluster of stores', () => {
 
 describe('cluster labels', () => {
   const start = async (c: TestCluster, label: string, more: object = {}) =>
-    await c.start({ config: { ...seeds, label, ...more } });
+    await c.start({ config: { ...seeds, gossip: { label, ...more } } });
 
   test('keep nodes with different labels apart', async () => {
     const c = fresh();
@@ -137,7 +137,7 @@ describe('cluster labels', () => {
   test('are ignored when the check is off', async () => {
     const c = fresh();
     c.setSeeds('10.0.0.1');
-    const off = { labelVerificationDisabled: true };
+    const off = { skipLabelCheck: true };
     const nodes = [await start(c, 'one', off), await start(c, '', off), await start(c, 'two', off)];
     await c.runtime.runFor(5000);
     expect(memberCounts(nodes)).toEqual([3, 3, 3]);
@@ -148,7 +148,7 @@ describe('joining', () => {
   test('continues until a seed that starts late is up', async () => {
     const c = fresh();
     const config = {
-      joinMembers: [`10.0.0.9:${PORT}`],
+      join: [`10.0.0.9:${PORT}`],
       minJoinBackoffMs: 1000,
       maxJoinBackoffMs: 5000,
     };
@@ -175,7 +175,7 @@ describe('joining', () => {
 
   test('stops after the last attempt, and the node keeps running without taking writes', async () => {
     const c = fresh();
-    const config = { joinMembers: [`10.0.0.99:${PORT}`], maxJoinRetries: 3, minJoinBackoffMs: 100 };
+    const config = { join: [`10.0.0.99:${PORT}`], maxJoinRetries: 3, minJoinBackoffMs: 100 };
     const node = await c.start({ config });
     await expect(c.settle(node.kv.joined())).rejects.toMatchObject({ code: 'ML_KV_JOIN' });
     await expect(c.settle(put(c, node, 'k', 'a', 1))).rejects.toThrow('no member has answered');
@@ -185,7 +185,7 @@ describe('joining', () => {
   test('that fails stops the store if abortIfJoinFails is set', async () => {
     const c = fresh();
     const config = {
-      joinMembers: [`10.0.0.99:${PORT}`],
+      join: [`10.0.0.99:${PORT}`],
       maxJoinRetries: 2,
       minJoinBackoffMs: 100,
       abortIfJoinFails: true,
@@ -201,7 +201,7 @@ describe('joining', () => {
 
   test('that reaches nobody at startup fails the start if abortIfFastJoinFails is set, and frees the address', async () => {
     const c = fresh();
-    const config = { joinMembers: [`10.0.0.99:${PORT}`], abortIfFastJoinFails: true };
+    const config = { join: [`10.0.0.99:${PORT}`], abortIfFastJoinFails: true };
     const node = c.prepare({ config });
     const waiting = node.client.get('k');
     const outcome = expect(waiting).rejects.toMatchObject({ code: 'ML_KV_CLOSED' });
@@ -215,7 +215,7 @@ describe('joining', () => {
     const c = fresh();
     const node = await c.start({
       config: {
-        joinMembers: [`10.0.0.1:${PORT}`],
+        join: [`10.0.0.1:${PORT}`],
         abortIfFastJoinFails: true,
         abortIfJoinFails: true,
       },
@@ -292,7 +292,7 @@ describe('rejoining', () => {
         inner.dial({ host: host === balancer ? first.ip : host, port }, options),
       [Symbol.asyncDispose]: () => inner[Symbol.asyncDispose](),
     };
-    const config = { joinMembers: [`${balancer}:${PORT}`] };
+    const config = { join: [`${balancer}:${PORT}`] };
     const { kv } = await c.start({ config, more: { transport, rejoinMissingIntervalMs: 10_000 } });
     await c.runtime.runFor(600_000);
     expect(kv.journal.entries().filter(({ kind }) => kind === 'rejoined')).toHaveLength(1);
@@ -327,7 +327,7 @@ describe('a store that is not started', () => {
 
   test('can be closed while it starts', async () => {
     const c = fresh();
-    const node = c.prepare({ config: { joinMembers: [`10.0.0.99:${PORT}`] } });
+    const node = c.prepare({ config: { join: [`10.0.0.99:${PORT}`] } });
     const started = expect(node.kv.start()).rejects.toBeDefined();
     await c.settle(node.kv.close());
     await started;
@@ -339,7 +339,7 @@ describe('a store that is not started', () => {
     const names = [c.prepare(), c.prepare()].map(({ kv }) => kv.name);
     expect(names[0]).toMatch(/^node-1-[0-9a-f]{8}$/);
     expect(names[1]?.slice(-8)).not.toBe(names[0]?.slice(-8));
-    expect(c.prepare({ config: { randomizeNodeName: false } }).kv.name).toBe('node-3');
+    expect(c.prepare({ config: { randomizeName: false } }).kv.name).toBe('node-3');
   });
 
   test('lets an operation stop waiting when its signal fires', async () => {

@@ -67,7 +67,7 @@ test('what was written a second before a crash is kept by the others, who pass i
   await cluster.runtime.runFor(1000);
   cluster.network.kill(victim.ip);
   await cluster.runtime.runFor(1000);
-  const late = await cluster.start({ config: { joinMembers: [`${other.ip}:${PORT}`] } });
+  const late = await cluster.start({ config: { join: [`${other.ip}:${PORT}`] } });
   const living = cluster.nodes.filter((node) => node !== victim);
   expect(living.map((node) => seen(node, 'k', 'a'))).toEqual([1, 1, 1, 1, 1]);
   expect((await late.client.get('k'))?.get('a')).toBe(1);

@@ -238,7 +238,7 @@ test('decoding leaves out the tombstones that are known', () => {
 
 test('a newcomer gets the values of a seed that has the same name', async () => {
   const cluster = new TestCluster();
-  const config = { nodeName: 'twin', randomizeNodeName: false };
+  const config = { name: 'twin', randomizeName: false };
   const seed = await cluster.start({ config });
   await put(cluster, seed, 'key', 'name', 1);
   const newcomer = await cluster.start({ config, more: { join: [seed.ip] } });

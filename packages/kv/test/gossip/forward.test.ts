@@ -40,7 +40,7 @@ async function setUp(): Promise<{ node: TestNode; peer: RawPeer }> {
   cluster = new TestCluster();
   const node = await cluster.start({
     codecs: [mapCodec, codec],
-    config: { messageHistoryBufferBytes: 1 << 20 },
+    config: { historyBytes: 1 << 20 },
   });
   return { node, peer: await RawPeer.create(cluster) };
 }

@@ -5,7 +5,7 @@ import { mapCodec, PORT, put, seen, TestCluster } from '../support/cluster.ts';
 let c = new TestCluster();
 afterEach(() => c.close());
 
-const config = { pushPullIntervalMs: 0, joinMembers: [`10.0.0.1:${PORT}`] };
+const config = { gossip: { pushPullIntervalMs: 0 }, join: [`10.0.0.1:${PORT}`] };
 const warnings = () => c.log.lines.filter(({ message }) => message.includes('handed over'));
 
 test('every peer gets a burst that overflows the queues', async () => {

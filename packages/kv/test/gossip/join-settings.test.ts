@@ -8,10 +8,10 @@ afterEach(async () => {
 });
 
 test('the fast join needs its minimum of nodes, and contacts that many, K-63', async () => {
-  const joinMembers = (await cluster.startMany(6)).map(({ ip }) => ip);
-  const needing = (abortIfFastJoinFailsMinNodes: number, members = joinMembers) =>
+  const join = (await cluster.startMany(6)).map(({ ip }) => ip);
+  const needing = (fastJoinMinNodes: number, members = join) =>
     cluster.start({
-      config: { joinMembers: members, abortIfFastJoinFails: true, abortIfFastJoinFailsMinNodes },
+      config: { join: members, abortIfFastJoinFails: true, fastJoinMinNodes },
     });
   await expect(needing(6)).resolves.toBeDefined();
   await expect(needing(7)).rejects.toThrow('only 6 of the required 7 members answered');
@@ -20,9 +20,9 @@ test('the fast join needs its minimum of nodes, and contacts that many, K-63', a
 
 test.each([[[]], [['10.0.0.2']]])(
   'rejoins go to the seeds, and the start to %j, K-64',
-  async (joinMembers) => {
+  async (join) => {
     const seed = await cluster.start();
-    const config = { joinMembers, rejoinSeedNodes: [seed.ip], rejoinIntervalMs: 60_000 };
+    const config = { join, rejoinSeeds: [seed.ip], rejoinIntervalMs: 60_000 };
     const { kv } = await cluster.start({ config });
     await cluster.settle(kv.joined());
     expect(kv.memberlist?.memberCount).toBe(1);
@@ -33,7 +33,7 @@ test.each([[[]], [['10.0.0.2']]])(
 
 test('members that start together rejoin at different times', async () => {
   const seed = await cluster.start();
-  const config = { rejoinSeedNodes: [seed.ip], rejoinIntervalMs: 60_000 };
+  const config = { rejoinSeeds: [seed.ip], rejoinIntervalMs: 60_000 };
   const more = { rejoinMissingIntervalMs: 0 };
   for (let i = 0; i < 12; i += 1) await cluster.start({ config, more });
   await cluster.runtime.runFor(30_000);
@@ -42,10 +42,10 @@ test('members that start together rejoin at different times', async () => {
 });
 
 test.each([
-  { casRetryMinBackoffMs: 0, least: 0, most: 0 },
-  { casRetryMinBackoffMs: 100, least: 100 + 200 + 200, most: 200 + 300 + 300 },
+  { casMinBackoffMs: 0, least: 0, most: 0 },
+  { casMinBackoffMs: 100, least: 100 + 200 + 200, most: 200 + 300 + 300 },
 ])('three CAS conflicts take $least to $most ms, K-32', async ({ least, most, ...backoff }) => {
-  const { client } = await cluster.start({ config: { ...backoff, casRetryMaxBackoffMs: 300 } });
+  const { client } = await cluster.start({ config: { ...backoff, casMaxBackoffMs: 300 } });
   const write = (name: string) => client.cas('k', (map = emptyMap()) => map.set(name, 1, 1));
   await write('first');
   const { clock } = cluster.runtime;

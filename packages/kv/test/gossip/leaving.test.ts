@@ -30,7 +30,7 @@ describe('leaving', () => {
 
   test('refuses the changes that it could not hand over, and hands over the others', async () => {
     const c = fresh();
-    const [first, second] = await c.startMany(2, { config: { pushPullIntervalMs: 0 } });
+    const [first, second] = await c.startMany(2, { config: { gossip: { pushPullIntervalMs: 0 } } });
     await c.runtime.runFor(5000);
     const visits = first.kv.counter('visits');
     await visits.add(1);
@@ -48,7 +48,7 @@ describe('leaving', () => {
 
   test('waits for own changes to be sent, but only up to the limit', async () => {
     const c = fresh();
-    const config = { gossipIntervalMs: 60_000, leaveTimeoutMs: 1000 };
+    const config = { gossip: { gossipIntervalMs: 60_000 }, leaveTimeoutMs: 1000 };
     // Without probes, on which the change would be piggybacked.
     const nodes = await c.startMany(2, { config, more: { gossip: { probeIntervalMs: 0 } } });
     const [first] = nodes;
@@ -80,7 +80,7 @@ describe('leaving', () => {
     const c = fresh();
     const first = await c.start();
     const silent = Array.from({ length: 5 }, (_, i) => `10.0.1.${i}:${PORT}`);
-    const second = c.prepare({ config: { joinMembers: [`${first.ip}:${PORT}`, ...silent] } });
+    const second = c.prepare({ config: { join: [`${first.ip}:${PORT}`, ...silent] } });
     const started = expect(second.kv.start()).rejects.toBeDefined();
     await c.runtime.runUntil(() => first.kv.memberlist?.memberCount === 2, { limitMs: 20_000 });
     await c.runtime.runFor(100);

@@ -20,7 +20,7 @@ test.each([true, false])(
     using _hung = cluster.network.pause(seeds[0].ip);
     const before = cluster.runtime.now;
     const { kv } = await cluster.start({
-      config: { joinMembers: seeds.map(({ ip }) => ip) },
+      config: { join: seeds.map(({ ip }) => ip) },
       more: { startAfterFirstAnswer },
     });
     expect(kv.memberlist.member(seeds[1].kv.name).state).toBe('alive');

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { PORT, TestCluster } from '../support/cluster.ts';
 
 const announcing = (max: number) => ({ gossip: { delegateVersions: { min: 0, current: 0, max } } });
-const config = { joinMembers: [`10.0.0.1:${PORT}`] };
+const config = { join: [`10.0.0.1:${PORT}`] };
 const OUTDATED = {
   code: 'ML_KV_OUTDATED_MEMBER',
   message: expect.stringMatching(/"node-1.*10\.0\.0\.1:7946.*0\.10\.0 first/),

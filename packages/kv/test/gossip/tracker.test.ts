@@ -5,7 +5,7 @@ import { TestCluster, type TestNode } from '../support/cluster.ts';
 import { RawPeer } from '../support/raw-peer.ts';
 
 const KEY = 'memberlist-propagation-delay-tracker';
-const tracker = { enabled: true, beaconIntervalMs: 10_000, beaconLifetimeMs: 60_000 };
+const tracker = { beaconIntervalMs: 10_000, beaconLifetimeMs: 60_000, logDelayMs: 0 };
 
 let cluster = new TestCluster();
 afterEach(async () => {
@@ -24,7 +24,7 @@ async function publish(node: TestNode, ageMs: number): Promise<void> {
 }
 
 test('a cluster publishes about one beacon per interval, each other member measures it, and old ones go', async () => {
-  const nodes = await cluster.startMany(4, { config: { propagationDelayTracker: tracker } });
+  const nodes = await cluster.startMany(4, { config: { propagationTracker: tracker } });
   await cluster.runtime.runFor(300_500);
   const published = nodes.reduce((sum, node) => sum + count(node, 'published'), 0);
   expect(published).toBeGreaterThanOrEqual(20);
@@ -37,9 +37,9 @@ test('a cluster publishes about one beacon per interval, each other member measu
 });
 
 test('a slow beacon is logged with its publisher', async () => {
-  const propagationDelayTracker = { ...tracker, logDelayMs: 2000 };
-  const measuring = await cluster.start({ config: { propagationDelayTracker } });
-  const other = await cluster.start({ config: { joinMembers: [measuring.ip] } });
+  const propagationTracker = { ...tracker, logDelayMs: 2000 };
+  const measuring = await cluster.start({ config: { propagationTracker } });
+  const other = await cluster.start({ config: { join: [measuring.ip] } });
   await cluster.runtime.runFor(5000);
   await publish(other, 3000);
   await cluster.runtime.runFor(1000);
@@ -52,7 +52,7 @@ test('a slow beacon is logged with its publisher', async () => {
 });
 
 test('a beacon from a clock that is an hour ahead does not stop the publishing', async () => {
-  const node = await cluster.start({ config: { propagationDelayTracker: tracker } });
+  const node = await cluster.start({ config: { propagationTracker: tracker } });
   await publish(node, -3_600_000);
   await cluster.runtime.runFor(60_000);
   expect(count(node, 'published')).toBe(6);

@@ -1,7 +1,5 @@
-import type { PartialConfig } from '@ml/config';
 import { afterEach, expect, test } from 'vitest';
 import { joinPairs } from '../../src/codecs/full-state.ts';
-import type { MemberlistKvConfig } from '../../src/config.ts';
 import type { AnyMergeable, Codec } from '../../src/index.ts';
 import { utf8 } from '../support/bytes.ts';
 import { mapCodec, TestCluster, type TestNode } from '../support/cluster.ts';
@@ -12,8 +10,8 @@ afterEach(() => cluster.close());
 
 /** A node on which decoding one value takes 10 ms, and how many values it decodes in each turn of the event loop. */
 async function slowNode(
-  joinMembers: readonly string[] = [],
-  queues: PartialConfig<MemberlistKvConfig> = {},
+  join: readonly string[] = [],
+  queues = {},
 ): Promise<{ node: TestNode; turns: readonly number[] }> {
   const { timers, random, log, clock } = cluster.runtime.node('slow');
   const turns = [0];
@@ -39,7 +37,7 @@ async function slowNode(
   };
   const node = await cluster.start({
     codecs: [slow],
-    config: { joinMembers, ...queues },
+    config: { join, ...queues },
     more: { runtime },
   });
   return { node, turns };
@@ -124,7 +122,7 @@ test.each([
   'queue sizes $received and $processed drop $dropped of 40 slow changes to $keys keys',
   async ({ received, processed, keys, dropped }) => {
     cluster = new TestCluster();
-    const queues = { receivedMessagesQueueSize: received, processedMessagesQueueSize: processed };
+    const queues = { receivedQueueSize: received, perKeyQueueSize: processed };
     const { node } = await slowNode([], queues);
     const changes = Array.from({ length: 40 }, (_, i) => {
       const value = utf8(`{"item ${i}":{"t":1,"v":1}}`);

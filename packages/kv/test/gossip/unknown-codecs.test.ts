@@ -22,7 +22,7 @@ function pairOf(items: Readonly<Record<string, string>>, t = 1, key = 'k') {
 async function joinThrough(seed: TestNode, key = 'k'): Promise<object> {
   const { kv } = await cluster.start({
     codecs: [mapCodec, future],
-    config: { joinMembers: [seed.ip] },
+    config: { join: [seed.ip] },
   });
   const value = await kv.client(future).get(key);
   await cluster.settle(kv.close());
@@ -45,7 +45,7 @@ test('a joining member merges the last whole value with the recent changes, and 
 test('copies expire before tombstones do, also between members that keep rejoining each other', async () => {
   const first = await cluster.start(observing);
   await (await RawPeer.create(cluster)).push(first, pairOf({ a: 'removed since' }));
-  const config = { joinMembers: [first.ip], rejoinIntervalMs: 10_000 };
+  const config = { join: [first.ip], rejoinIntervalMs: 10_000 };
   const second = await cluster.start({ ...observing, config });
   await cluster.runtime.runFor(151_000);
   expect([await joinThrough(first), await joinThrough(second)]).toEqual([{}, {}]);

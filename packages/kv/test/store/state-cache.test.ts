@@ -11,7 +11,7 @@ test('a long state is encoded once for several joins, and again after a write', 
     return mapCodec.encode(value);
   };
   const seed = await c.start({ codecs: [{ ...mapCodec, encode }] });
-  const join = () => c.start({ config: { joinMembers: [seed.ip] } });
+  const join = () => c.start({ config: { join: [seed.ip] } });
   const long = Array.from({ length: 2000 }, () => c.runtime.random.int(1e9));
   await put(c, seed, 'key', 'long', long);
   await join();

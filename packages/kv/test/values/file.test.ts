@@ -17,7 +17,7 @@ afterEach(() => cluster.close());
 
 const start = (valuesFile, seed?: number) =>
   cluster.start({
-    config: { joinMembers: seed ? [`10.0.0.${seed}:${PORT}`] : [] },
+    config: { join: seed ? [`10.0.0.${seed}:${PORT}`] : [] },
     more: { valuesFile },
   });
 const logged = (text: string) => cluster.log.lines.filter(({ message }) => message.includes(text));

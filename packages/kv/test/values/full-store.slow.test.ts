@@ -7,7 +7,7 @@ beforeEach(() => {
 });
 afterEach(() => cluster.close());
 
-const config = { joinMembers: [`10.0.0.1:${PORT}`] };
+const config = { join: [`10.0.0.1:${PORT}`] };
 const INCOMPLETE = { code: 'ML_KV_INCOMPLETE' };
 
 test("a newcomer without room for the cluster's values reads none as absent, until they fit", async () => {

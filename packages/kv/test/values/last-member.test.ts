@@ -23,7 +23,7 @@ test.each([
   async (_, warns, write, valuesFile) => {
     const cluster = new TestCluster();
     const node = await cluster.start({
-      config: { joinMembers: [`10.0.0.1:${PORT}`, `10.0.0.9:${PORT}`] },
+      config: { join: [`10.0.0.1:${PORT}`, `10.0.0.9:${PORT}`] },
       more: { valuesFile },
     });
     await cluster.settle(write(cluster, node));

@@ -10,7 +10,7 @@ beforeEach(() => {
 afterEach(() => cluster.close());
 
 const IPS = ['10.0.0.1', '10.0.0.2'];
-const config = { joinMembers: IPS.map((ip) => `${ip}:${PORT}`) };
+const config = { join: IPS.map((ip) => `${ip}:${PORT}`) };
 
 /** Starts a member for each file, in this order of their indexes. */
 async function startAll(files, order = [0, 1]) {

@@ -22,7 +22,7 @@ export function whyInUse(
 
 /** Deletes a key on all members. One that is in use must be named twice, as `confirm`. @throws {ProblemError} */
 export async function deleteKey(
-  { cluster: { kv } }: ClusterWatch,
+  { kv }: ClusterWatch,
   key: string,
   confirm: string | undefined,
 ): Promise<StoreEntry> {

@@ -27,7 +27,7 @@ export class TaskSurveys {
 
   /** All tasks of the ring, as one page. */
   of(ring: RingWatch): Promise<TasksView> {
-    const { clock } = this.#watch.cluster.kv.runtime;
+    const { clock } = this.#watch.kv.runtime;
     const last = this.#surveys.get(ring);
     if (last !== undefined && clock.now() < last.freshUntil) return last.view;
     const view = this.#ask(ring).finally(() => {
@@ -40,7 +40,7 @@ export class TaskSurveys {
 
   /** Asks members and not only instances, because a worker that drains has left the ring. */
   async #ask(ring: RingWatch): Promise<TasksView> {
-    const { memberlist, taskChannel, runtime, joinState, isolation } = this.#watch.cluster.kv;
+    const { memberlist, taskChannel, runtime, joinState, isolation } = this.#watch.kv;
     const members = memberlist?.members() ?? [];
     const answers = await Promise.all(
       // ml-server runs no tasks, so one that is down need not delay the answer.

@@ -35,7 +35,7 @@ const LINKS = [
 export function indexRoutes(app: FastifyInstance, context: HttpContext): void {
   app.get('/admin', async (request, reply) => {
     await sendPage(request, reply, {
-      title: context.member.cluster.kv.name,
+      title: context.member.kv.name,
       body: html`<p>${readinessText(await context.member.readiness())}</p>
 <ul>${LINKS.map(
         (link) => html`<li><a href="${link.href}">${link.text}</a>: ${link.about}</li>

@@ -16,7 +16,7 @@ import { sendJson, sendPage, sendText } from '../page.ts';
  * of the reference. Deleting the messages takes a POST here, and so does deleting a key. S-10 S-11 S-35 S-36 S-45
  */
 export function memberlistRoutes(app: FastifyInstance, context: HttpContext): void {
-  const { kv } = context.member.cluster;
+  const { kv } = context.member;
   const views = taking('downloadKey', 'viewKey', 'viewMsg', 'format', 'deleteMessages');
   app.get('/memberlist', views, async (request, reply) => {
     const asked = (name: string) => parameter(request, name);
@@ -61,7 +61,7 @@ async function deleteKey(
   request: FastifyRequest,
   reply: FastifyReply,
 ): Promise<void> {
-  const { kv } = context.member.cluster;
+  const { kv } = context.member;
   if (kv.state.type !== 'running') {
     return await sendText(reply, 503, `the store is ${kv.state.type}: nothing can be changed now`);
   }
@@ -79,7 +79,7 @@ async function deleteKey(
 }
 
 async function download(context: HttpContext, key: string, reply: FastifyReply): Promise<void> {
-  const entry = context.member.cluster.kv.entry(key);
+  const entry = context.member.kv.entry(key);
   if (entry === undefined) return await sendText(reply, 404, 'value not found');
   const filename = `${entry.version}-${encodeURIComponent(key)}`;
   await reply
@@ -93,7 +93,7 @@ async function viewKey(
   asked: { readonly key: string; readonly format: string },
   reply: FastifyReply,
 ): Promise<void> {
-  const entry = context.member.cluster.kv.entry(asked.key);
+  const entry = context.member.kv.entry(asked.key);
   if (entry === undefined) return await sendText(reply, 404, 'value not found');
   const value = valueJson(entry.value, () => entry.encode());
   await sendText(reply, 200, formatValue(value, asked.format));
@@ -107,7 +107,7 @@ async function viewMessage(
   if (!/^\d{1,15}$/.test(asked.id)) {
     return await sendText(reply, 400, `${JSON.stringify(asked.id)} is not the number of a message`);
   }
-  const view = context.member.cluster.kv.message(Number(asked.id));
+  const view = context.member.kv.message(Number(asked.id));
   if (view === undefined) return await sendText(reply, 404, 'message not found');
   try {
     const value = valueJson(view.decode(), () => view.message.pair.value);

@@ -12,7 +12,7 @@ import { sendJson, sendPage, sendText } from '../page.ts';
  * `/partition-ring` for the first partition ring of the store, `/partition-ring/<key>` for any. R-74
  */
 export function partitionRingRoutes(app: FastifyInstance, context: HttpContext): void {
-  const { kv } = context.member.cluster;
+  const { kv } = context.member;
   for (const path of ['/partition-ring', '/partition-ring/*']) {
     app.get<{ Params: { readonly '*'?: string } }>(path, taking(), async (request, reply) => {
       const keys = kv

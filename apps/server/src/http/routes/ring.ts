@@ -1,8 +1,9 @@
 import { ringCodec, UnknownInstanceError } from '@ml/ring';
-import { afterCrash, ownRingOf } from '@ml/ring/config';
 import { forgetInstance } from '@ml/ring/lifecycle';
 import { instanceStatuses, ringStatus } from '@ml/ring/page';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
+import { afterCrash } from '../../config/flags/after-crash.ts';
+import { ownRingOf } from '../../config/flags/ring.ts';
 import { type KnownRing, knownRings, ringIn, ringNamed } from '../../watch/rings.ts';
 import { forgetBlockedReasons, markForgotten, recordForgotten } from '../api/forget.ts';
 import type { HttpContext } from '../context.ts';
@@ -43,7 +44,7 @@ async function findRing(
   const { name } = request.params;
   if (name === undefined)
     return context.watch.knowledge.showsWorkers ? context.watch.ring() : ownRingOf(ringFlags);
-  const rings = knownRings(context.member.cluster.kv, ringFlags);
+  const rings = knownRings(context.member.kv, ringFlags);
   const found = ringNamed(rings, ringFlags, name) ?? context.watch.ring(name);
   if (found === undefined) {
     const names = rings.map((ring) => ring.name).join(', ');
@@ -58,7 +59,7 @@ async function show(
   request: FastifyRequest,
   reply: FastifyReply,
 ): Promise<void> {
-  const desc = ringIn(context.member.cluster.kv, ring.key);
+  const desc = ringIn(context.member.kv, ring.key);
   const nowUnixMs = context.clock.unixMs();
   const heartbeatTimeoutMs =
     context.watch.ring(ring.key)?.rules.timeoutMs.value ??
@@ -69,7 +70,7 @@ async function show(
   const rows = instanceStatuses(desc, { nowUnixMs, heartbeatTimeoutMs });
   const showTokens = switchOf(request, 'tokens');
   const { name, key } = ring;
-  const rings = knownRings(context.member.cluster.kv, context.member.ringFlags);
+  const rings = knownRings(context.member.kv, context.member.ringFlags);
   const others = rings.filter((other) => other.key !== key);
   const body = [
     ringView({
@@ -101,8 +102,7 @@ async function forget(
 ): Promise<void> {
   const id = parameter(request, 'forget') ?? '';
   if (id === '') return await sendText(reply, 400, 'no instance named: post forget=<instance id>');
-  const { cluster } = context.member;
-  const { kv } = cluster;
+  const { kv } = context.member;
   if (kv.state.type !== 'running') {
     return await sendText(reply, 503, `the store is ${kv.state.type}: nothing can be changed now`);
   }
@@ -121,7 +121,7 @@ async function forget(
     throw error;
   }
   await markForgotten(context.watch, [id]);
-  recordForgotten({ log: context.log, cluster, client: request.ip }, ring.name, id);
+  recordForgotten({ log: context.log, kv, client: request.ip }, ring.name, id);
   await reply.code(302).header('location', '#').send('');
 }
 

@@ -1,8 +1,8 @@
 import type { MemberlistKv } from '@ml/kv';
 import { type JoinedRing, joinRing, ringCodec } from '@ml/ring';
-import { ownRingOf } from '@ml/ring/config';
 import type { InstanceIdentity, TokensStore } from '@ml/ring/lifecycle';
 import { sleep } from '@ml/runtime';
+import { ownRingOf } from '@ml/server/flags';
 import { CheckedInstance } from '@ml/server/internal';
 import type { SimConfig } from './config.ts';
 

@@ -1,5 +1,5 @@
 import { errorMessage, onAbort, timeoutSignal, untilAborted } from '@ml/runtime';
-import { EXPLAIN_MS } from '../../base/readiness.ts';
+import { EXPLAIN_MS } from '../../base/waits.ts';
 import { type Entry, ROW_BYTES } from '../core/table.ts';
 import { Admission } from './admission.ts';
 import { LineageGuard } from './lineage-guard.ts';

@@ -32,7 +32,7 @@ const journal = endpoint({
   answer: journalSchema,
   run: ({ watch, query }) => {
     const { id, limit } = query;
-    const recent = watch.cluster.journal.entries();
+    const recent = watch.kv.journal.entries();
     // One rollout of a large cluster fills the journal, and must not erase an outage.
     const kept = new Set(recent);
     const older = [...watch.verdicts.writes.entries, ...watch.verdicts.queries.entries]

@@ -1,6 +1,7 @@
 import * as z from 'zod';
 import { productSettingsSchema } from '../../../contract/schema/product.ts';
 import { decodeSettings } from '../../../member/shared-settings.ts';
+import { membersOf } from '../../../member/store.ts';
 import { gossipSettingsOf } from '../../../products/gossip-settings.ts';
 import { type Endpoint, endpoint } from '../endpoint.ts';
 
@@ -11,10 +12,10 @@ export const productEndpoint: Endpoint = endpoint({
   summary: "The observed product's gossip and ring settings",
   query: z.object({}),
   answer: productSettingsSchema,
-  run: ({ watch: { knowledge, cluster } }) => ({
+  run: ({ watch: { knowledge, kv } }) => ({
     name: knowledge.product?.facts.name,
     settings: knowledge.product?.hasConfig ? gossipSettingsOf(knowledge.product) : undefined,
     behindService: knowledge.product && knowledge.isBehindService,
-    servers: cluster.members().flatMap(({ name, meta }) => (decodeSettings(meta) ? name : [])),
+    servers: membersOf(kv).flatMap(({ name, meta }) => (decodeSettings(meta) ? name : [])),
   }),
 });

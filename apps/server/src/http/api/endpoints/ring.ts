@@ -18,6 +18,7 @@ import {
   ownersSchema,
 } from '../../../contract/schema/owners.ts';
 import { safeToRestartSchema } from '../../../contract/schema/restart.ts';
+import { membersOf } from '../../../member/store.ts';
 import { clusterView } from '../../../verdicts/cluster-view.ts';
 import { instanceDetails, instanceViews } from '../../../verdicts/instance-view.ts';
 import { memberViews } from '../../../verdicts/member-view.ts';
@@ -57,9 +58,9 @@ const joined = endpoint({
   summary: 'Status 200 once values and owners can be asked for, whatever the health check says',
   query: z.object({}),
   answer: joinedSchema,
-  run: ({ watch: { cluster } }) => {
-    refuseWhile(cluster.kv.waitingFor);
-    return { members: cluster.members().length };
+  run: ({ watch: { kv } }) => {
+    refuseWhile(kv.waitingFor);
+    return { members: membersOf(kv).length };
   },
 });
 

@@ -1,10 +1,10 @@
 import { readFileSync } from 'node:fs';
 import { defaultsOf, describeOptions, loadConfig, resolveConfig } from '@ml/config';
 import { gossipPresets } from '@ml/gossip';
+import { memberlistKvDefaults } from '@ml/kv/internal';
 import { describe, expect, test } from 'vitest';
 import { z } from 'zod';
-import { memberlistKvOptions, memberlistKvSection } from '../src/config.ts';
-import { memberlistKvDefaults } from '../src/gossip/options.ts';
+import { memberlistKvOptions, memberlistKvSection } from '../../src/config/flags/store.ts';
 
 const { flags } = z
   .object({
@@ -18,7 +18,7 @@ const { flags } = z
       }),
     ),
   })
-  .parse(JSON.parse(readFileSync(new URL('./vectors/flags.json', import.meta.url), 'utf8')));
+  .parse(JSON.parse(readFileSync(new URL('./vectors/store.json', import.meta.url), 'utf8')));
 
 describe('the options of a gossiped store', () => {
   test('have the same flags, YAML keys, types, defaults and categories as in dskit', () => {

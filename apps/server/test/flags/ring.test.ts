@@ -1,7 +1,9 @@
 import { defaultsOf, loadConfig } from '@ml/config';
+import { hashKey } from '@ml/ring';
 import { describe, expect, test } from 'vitest';
-import { afterCrash, instanceOf, observedRingsOf, ownRingOf, ringSection } from '../src/config.ts';
-import { hashKey } from '../src/index.ts';
+import { afterCrash } from '../../src/config/flags/after-crash.ts';
+import { instanceOf } from '../../src/config/flags/instance.ts';
+import { observedRingsOf, ownRingOf, ringSection } from '../../src/config/flags/ring.ts';
 
 describe('the ring flags', () => {
   test('have these defaults', () => {

@@ -1,4 +1,4 @@
-import { ownRingOf, type RingFlags } from './flags.ts';
+import { ownRingOf, type RingFlags } from './ring.ts';
 
 /** Describes in a few sentences what a crash means for the keys of a member's ring. */
 export function afterCrash(flags: RingFlags): string {

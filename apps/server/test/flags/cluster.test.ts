@@ -1,6 +1,10 @@
 import { loadConfig } from '@ml/config';
 import { expect, test } from 'vitest';
-import { clusterOptions, clusterSection, tcpTransportOptions } from '../src/base/config.ts';
+import {
+  clusterOptions,
+  clusterSection,
+  tcpTransportOptions,
+} from '../../src/config/flags/cluster.ts';
 
 /** The options that a command line decides where this project differs from the reference. */
 function differences(...argv: readonly string[]): object {

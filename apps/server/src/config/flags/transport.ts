@@ -8,7 +8,7 @@ import {
   string,
   stringList,
 } from '@ml/config';
-import { tcpTransportDefaults as defaults, type TcpTransportFlags } from './tcp/options.ts';
+import { tcpTransportDefaults as defaults, type TcpTransportFlags } from '@ml/transport/internal';
 
 const advanced = { category: 'advanced' } as const;
 

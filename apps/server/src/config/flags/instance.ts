@@ -1,12 +1,7 @@
+import { warnOfContradictions } from '@ml/ring/internal';
+import type { InstanceIdentity } from '@ml/ring/lifecycle';
 import { type Address, formatAddress } from '@ml/transport';
-import { warnOfContradictions } from './lifecycle/contradictions.ts';
-import type { InstanceIdentity } from './lifecycle/types.ts';
-import type { RingFlags } from './settings/flags.ts';
-
-export { withJoinDefaults } from './join/defaults.ts';
-export { afterCrash } from './settings/after-crash.ts';
-// A module of their own, because the root exports some and must not load the transport.
-export * from './settings/flags.ts';
+import type { RingFlags } from './ring.ts';
 
 /**
  * The instance that a program registers.

@@ -1,11 +1,11 @@
 import { readFileSync } from 'node:fs';
 import { defaultsOf, describeOptions } from '@ml/config';
 import { expect, test } from 'vitest';
-import { tcpTransportSection } from '../src/config.ts';
+import { tcpTransportSection } from '../../src/config/flags/transport.ts';
 
 // T-2
 test('flags, YAML keys, types, defaults and categories are those of dskit', () => {
-  const text = readFileSync(new URL('./vectors/flags.json', import.meta.url), 'utf8');
+  const text = readFileSync(new URL('./vectors/transport.json', import.meta.url), 'utf8');
   const reference: { flags: { flag: string; yaml: string | null }[] } = JSON.parse(text);
   const ours = describeOptions(tcpTransportSection).map((option) => ({
     flag: option.flag,

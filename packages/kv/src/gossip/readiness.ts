@@ -1,6 +1,5 @@
-import type { JoinState } from '@ml/gossip/internal';
-
-export { SEARCH_LIMIT_MS } from '@ml/gossip/internal';
+import { assertNever, errorMessage } from '@ml/runtime';
+import type { MemberlistKv } from './memberlist-kv.ts';
 
 /** The first step of joining that a member has not completed. */
 export type JoinStage =
@@ -22,9 +21,6 @@ export type JoinReadiness =
   | { readonly type: 'ready' }
   | { readonly type: 'waiting'; readonly stage: JoinStage; readonly reason: string };
 
-/** A longer wait is explained in the log. */
-export const EXPLAIN_MS = 3000;
-
 const STAGES = {
   unreachable: 'reach',
   dnsFailure: 'dns',
@@ -35,7 +31,23 @@ const STAGES = {
 } as const;
 
 /** A started member is ready when it has joined, or is the first of its cluster. S-30 */
-export function readinessOf(state: JoinState): JoinReadiness {
-  if (state.type !== 'unknown') return { type: 'ready' };
-  return { type: 'waiting', stage: STAGES[state.cause], reason: state.reason };
+export function readinessOf(kv: MemberlistKv): JoinReadiness {
+  const { state } = kv;
+  switch (state.type) {
+    case 'new':
+      return { type: 'waiting', stage: 'start', reason: 'the node has not been started' };
+    case 'failed':
+      return { type: 'waiting', stage: 'failed', reason: errorMessage(state.error) };
+    case 'stopping':
+    case 'terminated':
+      return { type: 'waiting', stage: 'stopping', reason: 'the node is leaving' };
+    case 'starting':
+    case 'running': {
+      const { joinState } = kv;
+      if (joinState.type !== 'unknown') return { type: 'ready' };
+      return { type: 'waiting', stage: STAGES[joinState.cause], reason: joinState.reason };
+    }
+    default:
+      return assertNever(state);
+  }
 }

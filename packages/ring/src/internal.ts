@@ -1,0 +1,6 @@
+/** For the other `@ml` packages of the same version. It can change in any release. */
+export { RING_DEFAULTS, withJoinDefaults } from './join/defaults.ts';
+export { warnOfContradictions } from './lifecycle/contradictions.ts';
+export { MAX_HEARTBEAT_AHEAD_MS } from './lookup/freshness.ts';
+export { adaptiveQuorumStrategy } from './lookup/replication-strategy.ts';
+export { DEFAULT_MAX_INSTANCES } from './model/codec.ts';
