@@ -4,6 +4,7 @@ import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
 
 const packages = fileURLToPath(new URL('../../packages', import.meta.url));
+const PROTOBUF = 'protobufjs/minimal.js';
 
 interface Manifest {
   readonly exports: Readonly<Record<string, { readonly '@ml/source': string }>>;
@@ -39,15 +40,15 @@ function sourceOf(spec: string): string {
 }
 
 test('a program that joins a cluster loads no server, no logger and no metrics library', () => {
-  expect(loadedWith('@ml/cluster').outside).toEqual(new Set(['lru-cache']));
+  expect(loadedWith('@ml/cluster').outside).toEqual(new Set(['lru-cache', PROTOBUF]));
 });
 
-test('ringOf loads no networking and no other library', () => {
+test('ringOf loads no networking and no library but protobufjs', () => {
   const { outside, files } = loadedWith('@ml/ring');
   expect(files.filter((file) => /packages\/(gossip|transport|dns-discovery)\//.test(file))).toEqual(
     [],
   );
-  expect(outside).toEqual(new Set());
+  expect(outside).toEqual(new Set([PROTOBUF]));
 });
 
 test.each([
@@ -67,9 +68,17 @@ test.each([
 });
 
 test.each(['config', 'dns-discovery', 'gossip', 'kv', 'metrics', 'ring', 'transport', 'wire'])(
-  '@ml/%s installs only packages of ours',
+  '@ml/%s installs only packages of ours, and protobufjs',
   (name) => {
     const { dependencies } = JSON.parse(readFileSync(join(packages, name, 'package.json'), 'utf8'));
-    expect(Object.keys(dependencies).filter((one) => !one.startsWith('@ml/'))).toEqual([]);
+    expect(Object.keys(dependencies).filter((one) => !one.startsWith('@ml/'))).toEqual(
+      name === 'wire' ? ['protobufjs'] : [],
+    );
   },
 );
+
+test('a server loads nothing of @ml/cluster', () => {
+  const { files } = loadedWith('apps/server/src/main.ts', 'apps/server/src/cli/run.ts');
+  expect(files.filter((file) => file.includes('packages/gossip/'))).not.toEqual([]);
+  expect(files.filter((file) => file.includes('packages/cluster/'))).toEqual([]);
+});

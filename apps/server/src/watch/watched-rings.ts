@@ -158,7 +158,8 @@ export class WatchedRings {
   }
 
   #see(ring: RingWatch, unixMs: number): void {
-    const { kv, journal } = this.#member.cluster;
+    const { kv } = this.#member;
+    const { journal } = kv;
     const { name, stored: before, hasHadInstances } = ring;
     ring.see(storedRing(kv, ring.key), unixMs);
     // A joined ring writes into the journal by itself.

@@ -5,11 +5,11 @@ import { errorCode, errorMessage } from '@ml/runtime';
 import { type Address, parseAddress } from '@ml/transport';
 import { nodeInterfaces } from '@ml/transport/node';
 import type { ServerConfig } from '../config/server-config.ts';
+import type { Diagnosis } from '../doctor/diagnosis.ts';
 import { readAdminToken } from '../http/admin-token.ts';
 import { baseServer } from '../http/base-server.ts';
 import { listen } from '../http/listen.ts';
 import { instanceAddress } from '../member/instance-address.ts';
-import type { Diagnosis } from './diagnosis.ts';
 
 /**
  * Takes the steps of a start that come after listening for gossip, without changing a file or holding a port.
