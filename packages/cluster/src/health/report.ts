@@ -3,6 +3,7 @@ import { isRecord } from '@ml/runtime';
 import { formatAddress } from '@ml/transport';
 import type { BrokenLink } from '../connections/message-transport.ts';
 import { clusterMember } from '../members/roster.ts';
+import type { ReportedMap } from '../peers/feature.ts';
 import type { ClusterStatus } from './status.ts';
 
 /** Of more jobs, a report has those that ran last. */
@@ -22,13 +23,6 @@ export interface MemberReport {
   readonly maps: readonly ReportedMap[];
   /** This member's part of each sharded map, rate limit and cache, backups included. */
   readonly shardedMaps?: readonly ReportedMap[];
-}
-
-/** What a member holds of a map. */
-export interface ReportedMap {
-  readonly name: string;
-  readonly items: number;
-  readonly bytes: number;
 }
 
 /** A member, as another one sees it. */
