@@ -209,6 +209,18 @@ test('a member that is ready alone stays ready while its first peer joins', asyn
   expect([...seen]).toEqual([true]);
 });
 
+test('a member that is ready alone stays ready while it meets two peers at once', async () => {
+  const world = new World(1, { latencyMs: 50 });
+  const [b] = await world.start(['b', 'c']);
+  const { cluster } = await world.runtime.settle(world.startOne('a', { join: [] }));
+  await world.runtime.runFor(5000);
+  const seen = new Set<boolean>();
+  using _probe = world.runtime.timers.every(10, () => void seen.add(cluster.status().ready));
+  await world.runtime.settle(b.cluster.kv.memberlist.join(cluster.kv.identity.addr));
+  await world.runtime.runFor(10_000);
+  expect([[...seen], cluster.kv.memberlist.memberCount]).toEqual([[true], 3]);
+});
+
 test('the last member waits for a replacement that DNS lists', async () => {
   const world = new World();
   const { runtime } = world;
