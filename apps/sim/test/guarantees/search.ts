@@ -26,13 +26,7 @@ import { OPTION_RULES } from './option-rules.ts';
 import { drawSoleSeed, RESTART_RULE, restartInTurn } from './sole-seed.ts';
 
 const THIS_CHECKOUT = fileURLToPath(new URL('../../../..', import.meta.url));
-const RULES = [
-  ...RING_RULES,
-  ...MEMBER_RULES,
-  ...TASK_RULES,
-  ORDER_RULE,
-  ...OPTION_RULES,
-];
+const RULES = [...RING_RULES, ...MEMBER_RULES, ...TASK_RULES, ORDER_RULE, ...OPTION_RULES];
 /** Long enough for the guarantees to be due again after the last fault. */
 const SETTLE_MS = 40_000;
 /** Lower seeds have only instances of this checkout, so that those which have found a fault keep their meaning. */
