@@ -93,6 +93,7 @@ test('dragging zooms, and a click on a lane shows its log', async () => {
 test('a failed total has a time and a Show button, in the unit of its row', async () => {
   const totals = pathToFileURL(join(folder, 'totals.html'));
   const scenario = `
+description: totals
 nodes: 4
 duration: 3m
 workload: { every: 1s }
@@ -128,7 +129,7 @@ test("a sweep's chart is labelled, marks failures, spreads its points and follow
   await page.goto(sweep.href);
   expect(await page.locator('td.best').allTextContents()).toEqual(['90ms', '2.79 kB/s']);
   expect(await page.locator('svg text').allTextContents()).toEqual(
-    expect.arrayContaining(['50ms', '100ms', '200ms', '210ms', '30s', 'passed', 'failed']),
+    expect.arrayContaining(['50ms', '100ms', '200ms | 210ms', '30s', 'passed', 'failed']),
   );
   expect(await page.locator('svg .failed title').allTextContents()).toEqual(['failed', '30s']);
   const heightOf = (label: string) => page.locator('circle', { hasText: label }).getAttribute('cy');

@@ -27,6 +27,8 @@ const MAX_LINEAR_SPREAD = 10;
 const CHAR_WIDTH = 6.4;
 const LINE = 12;
 const GAP = 8;
+const SAME_PLACE = 5;
+const MAX_LABEL_CHARS = 48;
 /** Where a label is tried: lines below and above its point. */
 const SHIFTS = [0, -1, 1, -2, 2, -3, 3, -4, 4, -5, 5, -6, 6];
 
@@ -49,7 +51,7 @@ export function scatterSvg({ title, points, xLabel, yLabel }: ScatterOptions): s
       ...legend,
       ...y.ticks.map((value) => svg.yTick(y.at(value), value)),
       ...x.ticks.map((value) => svg.xTick(x.at(value), svg.short(value))),
-      ...placed.map((point) => labelOf(point, taken)),
+      ...joinLabels(placed).map((point) => labelOf(point, taken)),
       ...placed.map(markerOf),
       ...svg.axisLabels({ xLabel: xLabel + x.note, yLabel: yLabel + y.note }),
     ],
@@ -78,6 +80,23 @@ function markerOf({ x, y, label, hasFailed }: ScatterPoint): string {
   return hasFailed
     ? `<path class="failed" d="M${(x - 4).toFixed(1)} ${(y - 4).toFixed(1)}l8 8m0-8l-8 8">${title}</path>`
     : `<circle class="passed" cx="${x.toFixed(1)}" cy="${y.toFixed(1)}" r="4">${title}</circle>`;
+}
+
+/** Points that cover each other share a label. */
+function joinLabels(points: readonly ScatterPoint[]): readonly ScatterPoint[] {
+  const joined: ScatterPoint[] = [];
+  for (const point of points) {
+    const at = joined.findIndex(
+      ({ x, y, hasFailed, label }) =>
+        hasFailed === point.hasFailed &&
+        Math.hypot(x - point.x, y - point.y) < SAME_PLACE &&
+        label.length + point.label.length < MAX_LABEL_CHARS,
+    );
+    const near = joined[at];
+    if (near === undefined) joined.push(point);
+    else joined[at] = { ...near, label: `${near.label} | ${point.label}` };
+  }
+  return joined;
 }
 
 /** Puts a label into the nearest free place, and adds that to `taken`. */
