@@ -67,7 +67,7 @@ beforeAll(async () => {
   const due = new Date();
   const jobs = members.map((member) => member.once());
   await Promise.all(jobs.map((once) => once.run('backup', due, () => {})));
-  for (const once of jobs) once.every('yearly', 365 * 86_400_000, () => {});
+  for (const once of jobs) once.every('monthly', 30 * 86_400_000, () => {});
   const [carts] = members.map((member) => member.shardedMap('open carts', { backups: 0 }));
   for (const key of ['a', 'b', 'c', 'd']) await carts.set(key, 1);
   warnings.length = 0;
@@ -78,7 +78,7 @@ test('the doctor lists members, jobs and maps, without joining or causing a warn
   const { code, text } = await doctor([members[0].address]);
   expect(text.match(/ready, sees 3 of 3 members/g)).toHaveLength(3);
   expect(text).toMatch(/job backup: .* succeeded/);
-  expect(text).toContain('job yearly: has not run yet, due every 365 days');
+  expect(text).toContain('job monthly: has not run yet, due every 30 days');
   expect(text).toMatch(/sharded map open carts: 4 items, \d+ bytes on 3 members/);
   expect(text).toContain('map <b id=injected>\\u001b[2J: 1 items');
   expect([code, warnings, members[0].members.length]).toEqual([0, [], 3]);
@@ -111,7 +111,7 @@ test('the console shows the cluster, a member that fails, and that its server is
   expect(await page.locator('td.mono').allTextContents()).toEqual([
     ...members.map(({ self }) => self.id),
     'backup',
-    'yearly',
+    'monthly',
     MARKUP,
     'open carts',
   ]);

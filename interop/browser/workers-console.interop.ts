@@ -8,7 +8,7 @@ import { beforeAll, expect, test } from 'vitest';
 import { Browser } from '../harness/browser.ts';
 import { BUILD_LIMIT_MS, serverMain } from '../harness/build.ts';
 import { ManagedProcess } from '../harness/managed-process.ts';
-import { type } from './keyboard.ts';
+import { choose, type } from './keyboard.ts';
 
 const SOON = { timeout: 60_000 };
 const secret = randomBytes(32).toString('hex');
@@ -91,4 +91,43 @@ test.each([
   await expect.poll(rings, SOON).toHaveLength(3);
   expect((await fetch(`${url}/api/v1/kv/k`, { method: 'PUT', body: '1' })).status).toBe(403);
   expect((await server.stop()).code).toBe(0);
+});
+
+test("what if a worker goes: its tasks move; and the journal's first event is not shown with today's ring", async () => {
+  const options = { host: '127.0.0.1', port: 0, label: 'shop', secret, log: false };
+  await using a = await joinKv({ ...options, name: 'a' });
+  const seed = `127.0.0.1:${a.memberlist.self.address.port}`;
+  await using b = await joinKv({ ...options, name: 'b', join: seed });
+  await using ofA = await joinRing({ kv: a, name: 'crawlers' });
+  await using ofB = await joinRing({ kv: b, name: 'crawlers' });
+  const keys = Array.from({ length: 20 }, (_, at) => `site-${at}`);
+  for (const ring of [ofA, ofB]) ring.runPerKey(keys, () => undefined);
+  await using server = await ManagedProcess.start({
+    name: 'console',
+    command: process.execPath,
+    args: [
+      await serverMain(),
+      'console',
+      seed,
+      '-memberlist.cluster-label=shop',
+      '-server.http-listen-port=0',
+    ],
+    env: { ML_CLUSTER_SECRET: secret },
+  });
+  const [url] = /http:\S+(?=\/ui\/)/.exec(await server.line(/serving the console/));
+  await using browser = await Browser.start();
+  const { page } = await browser.open();
+  await page.goto(`${url}/ui/what-if?do=remove&i=b`);
+  await page
+    .getByRole('heading', { name: /^[1-9]\d? of 20 tasks move to other workers/ })
+    .waitFor(SOON);
+
+  await page.keyboard.type('gj');
+  await choose(page.locator('a.event').last());
+  const t = new URL(page.url()).searchParams.get('t');
+  const { ok } = await fetch(`${url}/api/v1/cluster?at=${t}`);
+  await page
+    .getByText(ok ? 'joining or leaving' : 'The ring at this moment is not known')
+    .waitFor();
+  expect(await page.getByRole('list', { name: 'Colours' }).count()).toBe(Number(ok));
 });

@@ -3,6 +3,7 @@ import type { Problem } from '../../src/contract/schema/common.ts';
 import type { EventData } from '../../src/contract/schema/events.ts';
 import type { JournalView } from '../../src/contract/schema/history.ts';
 import { chosenRing } from '../address.ts';
+import { isSideRing } from '../model/paths.ts';
 import { isNoAnswer, problemIn, read, urlOf } from './api.ts';
 import { readSnapshot, type Snapshot } from './snapshot.ts';
 import { readStream } from './stream.ts';
@@ -20,6 +21,7 @@ const isChosen = computed(
   () => readFor.value !== undefined && readFor.value.ring === chosenRing.value,
 );
 const ringName = computed(() => snapshot.value?.cluster.ring.name);
+const isSide = computed(() => snapshot.value !== undefined && isSideRing(snapshot.value.cluster));
 const journal = signal<JournalView | undefined>(undefined);
 const problem = signal<Problem | undefined>(undefined);
 const beats = signal<readonly string[]>([]);
@@ -32,7 +34,7 @@ export const live: {
   /** False while {@link snapshot} is still that of the ring chosen before. */
   readonly isChosen: ReadonlySignal<boolean>;
   readonly journal: ReadonlySignal<JournalView | undefined>;
-  /** The journal without what happened in other rings, the newest first. */
+  /** The journal without the events of other rings, and on a side ring without verdicts; the newest first. */
   readonly ringEntries: ReadonlySignal<JournalView['entries']>;
   /** Why the node cannot answer at all, for example because it knows no such ring. */
   readonly problem: ReadonlySignal<Problem | undefined>;
@@ -47,7 +49,10 @@ export const live: {
   isChosen,
   journal,
   ringEntries: computed(() =>
-    (journal.value?.entries ?? []).filter(({ ring = ringName.value }) => ring === ringName.value),
+    (journal.value?.entries ?? []).filter(
+      ({ kind, ring = ringName.value }) =>
+        ring === ringName.value && !(isSide.value && kind.startsWith('verdict')),
+    ),
   ),
   problem,
   beats,

@@ -57,6 +57,8 @@ export function sinceOf(
   const condition = conditionOf(instance);
   switch (condition) {
     case 'gone':
+      // Gossip declares a crashed member dead much later.
+      return (gossip?.state === 'left' && gossip.since) || ring.heartbeat;
     case 'suspected':
       return gossip?.since ?? ring.heartbeat;
     case 'silent':

@@ -162,3 +162,18 @@ export function lastOutage(verdicts: VerdictsView, now: number): string | undefi
 export function isSideRing({ ring, rings, product }: ClusterView): boolean {
   return product?.name !== undefined && ring.name !== rings[0]?.name;
 }
+
+/** For a {@link isSideRing side ring}, the cluster without the verdict on the product, and without an action on other rings. */
+export function ofRingAlone({
+  cluster,
+  instances,
+}: {
+  readonly cluster: ClusterView;
+  readonly instances: readonly { readonly id: string }[];
+}): ClusterView {
+  if (!isSideRing(cluster)) return cluster;
+  const { action, ring, queries } = cluster;
+  const isOwn = instances.some(({ id }) => action?.ids.includes(id));
+  const isNeeded = ring.takesWrites !== false || queries !== undefined;
+  return { ...cluster, product: undefined, action: isOwn && isNeeded ? action : undefined };
+}

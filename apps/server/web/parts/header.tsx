@@ -1,5 +1,5 @@
 import type { JSX } from 'preact';
-import { useEffect, useRef, useState } from 'preact/hooks';
+import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { address, goTo, linkTo } from '../address.ts';
 import { live } from '../data/live.ts';
 import { toneOf } from '../model/condition.ts';
@@ -83,8 +83,9 @@ function Navigation({
 
 /** `/` opens the search, `g` and then a letter another view. */
 function useShortcuts(views: readonly Place[], openSearch: () => void): void {
-  useEffect(() => {
-    let wentAt = Number.NEGATIVE_INFINITY;
+  const wentAt = useRef(Number.NEGATIVE_INFINITY);
+  // Before the first paint, or the first keys would be lost.
+  useLayoutEffect(() => {
     const onKeyDown = (event: KeyboardEvent): void => {
       const { target, key } = event;
       // A dialog that has just closed keeps the focus until the next frame.
@@ -92,14 +93,14 @@ function useShortcuts(views: readonly Place[], openSearch: () => void): void {
         target instanceof Element &&
         target.closest('input, textarea, select, dialog') !== null &&
         target.closest('dialog:not([open])') === null;
-      const isSecond = event.timeStamp - wentAt < SECOND_KEY_MS;
-      wentAt = Number.NEGATIVE_INFINITY;
+      const isSecond = event.timeStamp - wentAt.current < SECOND_KEY_MS;
+      wentAt.current = Number.NEGATIVE_INFINITY;
       if (isTyping || event.ctrlKey || event.altKey || (event.metaKey && key !== 'k')) return;
       if (key === '/' || (event.metaKey && key === 'k')) {
         event.preventDefault();
         openSearch();
       } else if (key === 'g') {
-        wentAt = event.timeStamp;
+        wentAt.current = event.timeStamp;
       } else if (isSecond) {
         const view = views.find((one) => one.key === key);
         if (view !== undefined) goTo(linkTo(view.path));

@@ -6,6 +6,7 @@ import { instanceLink, linkTo } from '../address.ts';
 import { live } from '../data/live.ts';
 import { rangeOf } from '../model/journal.ts';
 import { ownNetwork } from '../model/network.ts';
+import { ofRingAlone } from '../model/paths.ts';
 import { ActionBox } from './action-box.tsx';
 import { Ago } from './ago.tsx';
 import { ForgetButton } from './forget-button.tsx';
@@ -33,7 +34,7 @@ export function IssueRow({
     : 'bad';
   const network =
     issue.kind === 'drift' ? undefined : ownNetwork(ids, live.snapshot.value?.instances ?? []);
-  const action = live.snapshot.value?.cluster.action;
+  const action = live.snapshot.value && ofRingAlone(live.snapshot.value).action;
   const href = ids.length === 1 ? instanceLink(first) : linkTo('members', { f: 'bad' });
   return (
     <article class="issue" onMouseEnter={() => onPoint?.(ids)} onMouseLeave={() => onPoint?.([])}>

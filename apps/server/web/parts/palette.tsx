@@ -35,7 +35,11 @@ export function Palette({
   const [index, setIndex] = useState(0);
   // Before the next key arrives: it belongs to the search already.
   useLayoutEffect(() => dialog.current?.showModal(), []);
-  const { answer: others = [] } = useAnswer('other rings', REFRESH_MS, readOtherRings);
+  const { answer: others = [] } = useAnswer(
+    `rings beside ${live.snapshot.value?.cluster.ring.name}`,
+    REFRESH_MS,
+    readOtherRings,
+  );
   const all = [...(live.snapshot.value?.instances ?? []), ...others];
   const choices = choicesFor(text.trim(), views, all);
   const chosen = Math.min(index, choices.length - 1);

@@ -165,9 +165,12 @@ export function ValueEditor({ name, texts }: ValueEditorProps): JSX.Element {
 
 /** The value of a key, and a function that asks the node for it, for when the stream lags. */
 function useStored(key: string, streamed: Json): readonly [Json, () => Promise<void>] {
-  const [asked, set] = useState<{ readonly json: Json }>();
+  const [asked, set] = useState<{ readonly json: Json } | undefined>();
   useEffect(() => set(undefined), [key, streamed]);
-  return [asked ? asked.json : streamed, async () => set({ json: await readValue(key) })];
+  return [
+    asked === undefined ? streamed : asked.json,
+    async () => set({ json: await readValue(key) }),
+  ];
 }
 
 function Conflict({

@@ -20,7 +20,6 @@ import { chosenRing, goTo, instanceLink, linkTo } from '../address.ts';
 import { read } from '../data/api.ts';
 import { live } from '../data/live.ts';
 import { liveRing, tonesOf, wordsOf } from '../data/ring-plan.ts';
-import type { Snapshot } from '../data/snapshot.ts';
 import { useAnswer } from '../data/use-answer.ts';
 import { LoadPlot } from '../drawings/load-plot.tsx';
 import { Ring } from '../drawings/ring.tsx';
@@ -29,7 +28,7 @@ import { useWidth } from '../drawings/use-width.ts';
 import type { Tone } from '../model/condition.ts';
 import { lastTrouble, linesOf, withoutReason, withoutRolling } from '../model/journal.ts';
 import { loadsOf } from '../model/load.ts';
-import { explainsVerdict, isSideRing, lastOutage, PATHS } from '../model/paths.ts';
+import { explainsVerdict, isSideRing, lastOutage, ofRingAlone, PATHS } from '../model/paths.ts';
 import { safeWords, troublesOf, type Verdict, verdictOf } from '../model/verdict.ts';
 import { ActionBox } from '../parts/action-box.tsx';
 import { Ago } from '../parts/ago.tsx';
@@ -53,7 +52,7 @@ const REFRESH_MS = 15_000;
 /** Is anything wrong? If so: what, since when, who says so, what to do, and what may be restarted now. */
 export function Overview({ snapshot: whole }: ViewProps): JSX.Element {
   const isSide = isSideRing(whole.cluster);
-  const snapshot = useMemo(() => (isSide ? ringAlone(whole) : whole), [whole]);
+  const snapshot = useMemo(() => ({ ...whole, cluster: ofRingAlone(whole) }), [whole]);
   const { cluster, instances } = snapshot;
   const [pointed, point] = useState<readonly string[]>([]);
   const drawn = liveRing.value;
@@ -102,7 +101,7 @@ export function Overview({ snapshot: whole }: ViewProps): JSX.Element {
       <Partitions snapshot={snapshot} />
       {!showsRing && (
         <section class="grid">
-          <LatestEvents isSide={isSide} />
+          <LatestEvents />
         </section>
       )}
       <LastHour ring={cluster.ring} instances={instances} />
@@ -121,20 +120,12 @@ export function Overview({ snapshot: whole }: ViewProps): JSX.Element {
               </div>
             </div>
           )}
-          <LatestEvents isSide={isSide} />
+          <LatestEvents />
         </section>
       )}
       <Settings ring={cluster.ring} />
     </div>
   );
-}
-
-/** A snapshot without the verdict on the product, and without an action on other rings. */
-function ringAlone(snapshot: Snapshot): Snapshot {
-  const { product: _, action, ...cluster } = snapshot.cluster;
-  const isOwn = action?.ids.some((id) => snapshot.instances.some((one) => one.id === id));
-  const isNeeded = cluster.ring.takesWrites !== false || cluster.queries !== undefined;
-  return { ...snapshot, cluster: { ...cluster, action: isOwn && isNeeded ? action : undefined } };
 }
 
 /** Asks again as soon as a verdict changes. */
@@ -201,8 +192,7 @@ function Answer({
       {podWords(product).map(({ count, troubles }) => (
         <FindingRow key={count} tone="warn" title={count} text={troubles} />
       ))}
-      {elsewhere !== undefined && <FindingRow tone="warn" title={elsewhere} />}
-      <DeadElsewhere cluster={cluster} />
+      <OtherRingFindings cluster={cluster} />
       {action === undefined && elsewhere === undefined && verdict.tone === 'ok' && (
         <NothingToDo verdicts={verdicts} />
       )}
@@ -211,17 +201,23 @@ function Answer({
 }
 
 /** A process can have an entry in several rings, and each ring must forget its own. */
-function DeadElsewhere({ cluster }: { readonly cluster: ClusterView }): JSX.Element {
+function OtherRingFindings({ cluster }: { readonly cluster: ClusterView }): JSX.Element {
   const { product, ring } = cluster;
-  const dead = (product?.unreachable === undefined ? (product?.unavailable ?? []) : []).filter(
-    (one) => one.hasStopped && one.ring !== ring.name,
-  );
+  const all = product?.unreachable === undefined ? (product?.unavailable ?? []) : [];
+  const dead = all.filter((one) => one.hasStopped && one.ring !== ring.name);
+  const unavailable = all.filter((one) => !dead.includes(one));
+  const others = elsewhereWords({ ring, product: product && { ...product, unavailable } });
   return (
     <>
+      {others !== undefined && <FindingRow tone="warn" title={others} />}
       {[...groupBy(dead, (one) => one.ring)].map(([name, entries]) => {
         const ids = entries.map(({ id }) => id);
         return (
-          <FindingRow key={name} tone="bad" title={`The ring ${name} still holds ${named(ids)}`}>
+          <FindingRow
+            key={name}
+            tone="bad"
+            title={`The ring ${name} still holds ${named(ids)}, which ${ids.length === 1 ? 'is' : 'are'} down`}
+          >
             <ForgetButton ids={ids} ring={name} />
           </FindingRow>
         );
@@ -360,10 +356,8 @@ function ToneIcon({ tone }: { readonly tone: Tone }): JSX.Element {
   return <Icon name={tone === 'ok' ? 'check' : tone} colour={tone} />;
 }
 
-function LatestEvents({ isSide }: { readonly isSide: boolean }): JSX.Element {
-  const entries = live.ringEntries.value.filter(
-    ({ kind }) => !(isSide && kind.startsWith('verdict')),
-  );
+function LatestEvents(): JSX.Element {
+  const entries = live.ringEntries.value;
   const lines = linesOf(withoutRolling(entries).rest.map(withoutReason)).slice(0, LAST_LINES);
   return (
     <div class="card first">
