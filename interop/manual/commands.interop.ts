@@ -49,7 +49,8 @@ const [
 ] = README;
 const backup = blocksOf('packages/cluster/README.md', 'js').find((code) => code.includes('cron'));
 const [worker = '', ...unrunPrograms] = blocksOf('README.md', 'js');
-const [attach = '', ...unrun] = commandsOf(read('docs/guides/console.md'));
+// nginx.interop.ts starts a server with the flags of the second command.
+const [attach = '', _behindNginx, ...unrun] = commandsOf(read('docs/guides/console.md'));
 
 /** What each process of an example prints when it has started, and what shows that the example works. */
 const EXAMPLES: Readonly<Record<string, readonly [started: RegExp, works: RegExp]>> = {

@@ -34,7 +34,8 @@ test('a simulation runs', async () => {
 });
 
 test('a simulated program joins a cluster, and its crash is not taken for one of Jest', async () => {
-  const sim = await simulate({ program: 'replica.mjs', replicas: 2 });
+  const env = { CLUSTER_SECRET: '6f1d0c7be2a94c58a3b07d91e45f28c6' };
+  const sim = await simulate({ program: 'replica.mjs', replicas: 2, env });
   await sim.deploy();
   expect(await (await sim.fetch('/')).json()).toEqual({ members: 2 });
   await expect(sim.replicas[0].call('crash')).rejects.toThrow('node-2 crashed: Error: on purpose');
