@@ -94,7 +94,7 @@ test('the doctor names a split, a wrong secret and a flag without effect', async
     code: 1,
     text: expect.stringMatching(/no member answers.*secret/),
   });
-  expect(await doctor([members[0].address, '-ring.replication-factor=3'])).toEqual({
+  expect(await doctor([members[0].address, '-ring.replication-factor=2'])).toEqual({
     code: 2,
     text: expect.stringContaining('no effect'),
   });
