@@ -23,7 +23,7 @@ async function register(cluster: SimCluster, { kv }: SimMember, id: string, port
   const heartbeatUnixS = Math.floor(kv.runtime.clock.unixMs() / 1000);
   const entry = InstanceDesc.of({ id, addr: `10.0.9.9:${port}`, heartbeatUnixS });
   await cluster.during(
-    kv.ungatedClient(ringCodec).cas(KEY, (desc = RingDesc.empty) => desc.set(entry)),
+    kv.port.ungatedClient(ringCodec).cas(KEY, (desc = RingDesc.empty) => desc.set(entry)),
   );
 }
 

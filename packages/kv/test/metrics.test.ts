@@ -28,18 +28,7 @@ describe('the metrics of a store', () => {
   test('have the same names, types and labels as in dskit', () => {
     const list = catalog(noMetrics);
     const zero = () => 0;
-    kvMetrics({
-      registerer: list,
-      figures: {
-        queued: zero,
-        queuedBytes: zero,
-        keys: zero,
-        members: zero,
-        healthScore: zero,
-        isolated: zero,
-      },
-      signal: new AbortController().signal,
-    });
+    kvMetrics(list, { lifecycle: { closed: new AbortController().signal } });
     meteredKv(inMemoryKv(stringCodec), {
       metrics: list,
       clock: { now: zero, unixMs: zero },

@@ -120,7 +120,7 @@ test.each([
 
 test('asks the workers only for a request, and once for several', async () => {
   const { runtime, observer, request } = await fleet(({ ring }) => ring.runPerKey(KEYS, forever));
-  const list = vi.spyOn(observer.kv.taskChannel, 'list');
+  const list = vi.spyOn(observer.kv.port.tasks, 'list');
   await runtime.settle(Promise.all([request({}), request({ search: 'a' })]));
   await runtime.runFor(10_000);
   expect(list).toHaveBeenCalledTimes(3);

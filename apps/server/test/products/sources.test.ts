@@ -96,7 +96,7 @@ test('a URL whose failures alternate logs each cause once', async () => {
   const fetch = () => Promise.reject(causes[++asked % 2]);
   void readLateConfigs(
     { requests: [{ url: 'http://c0' }], fetched: [causes[0]], fetch },
-    { watch: { cluster: { kv: { runtime } } } },
+    { watch: { kv: { runtime } } },
   );
   await runtime.runFor(65_000);
   expect(asked).toBe(6);

@@ -88,7 +88,7 @@ test('a task may drain only with handover, which the failure names', async () =>
 
 test('a handover that does not wait fails, although it overlaps for less than a sample', async () => {
   const { failed } = await run(`
-    kv.taskChannel.hold = () => ({ acquire: (go) => go(), waitingFor: () => [], [Symbol.dispose]() {} });
+    kv.port.tasks.hold = () => ({ acquire: (go) => go(), waitingFor: () => [], [Symbol.dispose]() {} });
     ring.runPerKey(keys, drain(50), { handover: {} });`);
   expect(failed).toEqual([IN_ORDER]);
 });

@@ -9,10 +9,10 @@ import {
 import { formatAddress } from '@ml/transport';
 import type { Memberlist } from '../api.ts';
 import type { MemberEvent } from '../events.ts';
+import { ATTEMPT_DELAY_MS } from './join-addresses.ts';
 import { REJOIN_INTERVAL_MS } from './rejoiner.ts';
 import { JoinSchedule } from './schedule.ts';
 import type { Seeds } from './seeds.ts';
-import { ATTEMPT_DELAY_MS } from './staggered.ts';
 
 /** Time between two attempts, until a seed answers. */
 const RETRY_MS = 5000;

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { isAlone } from '../../src/join/alone.ts';
+import { isAlone } from '../../src/join/state.ts';
 
 const [LOOPBACK, IP] = ['127.0.0.1', '10.0.0.1'];
 const at = (host, ...ports) => ports.map((port) => `${host}:${port}`);

@@ -1,7 +1,8 @@
-import type { GossipConfig, Member, Memberlist } from '@ml/gossip';
+import type { GossipConfig, Member } from '@ml/gossip';
 import type { Logger } from '@ml/runtime';
 import type { Sender } from '@ml/transport';
 import { ProtobufReader, utf8Length } from '@ml/wire';
+import type { SyncParts } from './parts.ts';
 
 /** What gossip adds to a message, apart from the label: its type, a checksum and encryption. */
 const PACKET_OVERHEAD_BYTES = 48;
@@ -20,17 +21,17 @@ export interface SyncChannelOptions {
 export class SyncChannel {
   /** A longer message takes a stream, which costs a connection. */
   readonly maxBytes: number;
-  readonly #memberlist: () => Memberlist | undefined;
+  readonly #parts: Pick<SyncParts, 'memberlist'>;
   readonly #log: Logger;
   readonly #handlers = new Map<number, Handler>();
 
   constructor(
     { gossip, transport, runtime }: SyncChannelOptions,
-    memberlist: () => Memberlist | undefined,
+    parts: Pick<SyncParts, 'memberlist'>,
   ) {
     const { maxPacketBytes = transport.maxPacketBytes, label } = gossip;
     this.#log = runtime.log;
-    this.#memberlist = memberlist;
+    this.#parts = parts;
     this.maxBytes =
       Math.min(maxPacketBytes, MAX_PACKET_BYTES) - PACKET_OVERHEAD_BYTES - utf8Length(label);
   }
@@ -48,7 +49,7 @@ export class SyncChannel {
 
   /** The message can be lost. Does nothing on a member that is not running. */
   send(to: Member, message: Uint8Array): void {
-    const memberlist = this.#memberlist();
+    const memberlist = this.#parts.memberlist;
     if (memberlist?.closed.aborted !== false) return;
     if (message.length <= this.maxBytes) memberlist.sendBestEffort(to, message);
     else void this.stream(to, message);
@@ -57,7 +58,7 @@ export class SyncChannel {
   /** As {@link send}, but always on a stream. Never rejects. */
   async stream(to: Member, message: Uint8Array): Promise<void> {
     try {
-      await this.#memberlist()?.sendReliable(to, message);
+      await this.#parts.memberlist?.sendReliable(to, message);
     } catch (err) {
       this.#log.debug({ to: to.address, err }, 'a sync message was not sent');
     }

@@ -1,9 +1,9 @@
 import type { Memberlist } from '@ml/gossip';
 import type { KvStore } from '../store/store.ts';
 
-/** The parts of a member that sync messages concern. */
+/** The parts of a member that sync messages concern. The last two can appear later, so read them at each use. */
 export interface SyncParts {
   readonly store: KvStore;
-  readonly memberlist: () => Memberlist | undefined;
-  readonly observer: () => { observes(key: string, codecId: string): boolean } | undefined;
+  readonly memberlist: Memberlist | undefined;
+  readonly observer: { observes(key: string, codecId: string): boolean } | undefined;
 }

@@ -1,5 +1,6 @@
-import type { Member, Memberlist } from '@ml/gossip';
+import type { Member } from '@ml/gossip';
 import type { Runtime } from '@ml/runtime';
+import type { SyncParts } from './parts.ts';
 import { understandsSync } from './protocol.ts';
 
 /** A member that restarts under its name can come back as another release, and that causes no event. */
@@ -8,14 +9,14 @@ const RECHECK_MS = 2000;
 /** The other members, divided by whether they understand sync packets. */
 export class SyncPeers {
   readonly #runtime: Runtime;
-  readonly #memberlist: () => Memberlist | undefined;
+  readonly #parts: Pick<SyncParts, 'memberlist'>;
   #capable: readonly Member[] = [];
   #incapable: Member | undefined;
   #validUntil = Number.NEGATIVE_INFINITY;
 
-  constructor(runtime: Runtime, memberlist: () => Memberlist | undefined) {
+  constructor(runtime: Runtime, parts: Pick<SyncParts, 'memberlist'>) {
     this.#runtime = runtime;
-    this.#memberlist = memberlist;
+    this.#parts = parts;
   }
 
   /** Those that do, in a random order that lasts until they change. Empty if this member does not. */
@@ -43,7 +44,7 @@ export class SyncPeers {
 
   #update(): void {
     const { clock, random } = this.#runtime;
-    const memberlist = this.#memberlist();
+    const memberlist = this.#parts.memberlist;
     if (memberlist === undefined || clock.now() < this.#validUntil) return;
     this.#validUntil = clock.now() + RECHECK_MS;
     const { self } = memberlist;

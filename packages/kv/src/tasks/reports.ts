@@ -26,7 +26,7 @@ interface Source {
 /** Tells other members what tasks this one has, and asks them for theirs. Nothing is sent unless somebody asks. K-86 */
 export class TaskReports implements Disposable {
   readonly #runtime: Runtime;
-  readonly #memberlist: SyncParts['memberlist'];
+  readonly #parts: Pick<SyncParts, 'memberlist'>;
   readonly #sender: TaskSender;
   readonly #sources = new Set<Source>();
   /** The pages of each listing, by ticket. They show one instant, so no task is missed or listed twice. */
@@ -34,9 +34,9 @@ export class TaskReports implements Disposable {
   /** By ticket and page. */
   readonly #requests = new Map<string, (answer: ReportMessage | undefined) => void>();
 
-  constructor(runtime: Runtime, memberlist: SyncParts['memberlist'], sender: TaskSender) {
+  constructor(runtime: Runtime, parts: Pick<SyncParts, 'memberlist'>, sender: TaskSender) {
     this.#runtime = runtime;
-    this.#memberlist = memberlist;
+    this.#parts = parts;
     this.#sender = sender;
   }
 
@@ -47,7 +47,7 @@ export class TaskReports implements Disposable {
   }
 
   async list(member: Member, ring: string): Promise<readonly TaskReport[] | undefined> {
-    const self = this.#memberlist()?.self;
+    const self = this.#parts.memberlist?.self;
     if (member.name === self?.name) return this.#own(ring);
     if (self === undefined || !understandsSync(self) || !understandsSync(member)) return undefined;
     const ticket = this.#runtime.random.int(2 ** 32);
@@ -90,7 +90,7 @@ export class TaskReports implements Disposable {
       };
       const send = (): void => {
         sent += 1;
-        if (sent > REQUESTS_PER_PAGE || this.#memberlist()?.closed.aborted) end(undefined);
+        if (sent > REQUESTS_PER_PAGE || this.#parts.memberlist?.closed.aborted) end(undefined);
         else void this.#sender.send(to, encodeReportMessage(request));
       };
       const timer = this.#runtime.timers.every(REPEAT_MS, send);
@@ -100,7 +100,7 @@ export class TaskReports implements Disposable {
   }
 
   #answer({ ticket, page, from, ring }: ReportMessage): void {
-    const memberlist = this.#memberlist();
+    const memberlist = this.#parts.memberlist;
     const to = memberlist?.member(from);
     if (memberlist === undefined || to === undefined) return;
     if (page > 0 && !this.#snapshots.has(ticket)) return;

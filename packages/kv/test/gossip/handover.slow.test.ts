@@ -127,7 +127,7 @@ test.each([
   const { memberlist } = writer.kv;
   const pullState = memberlist.pullState.bind(memberlist);
   // Only a ring can still write by then, to remove its instance.
-  const ring = { ...writer, client: writer.kv.ungatedClient({ ...mapCodec, heartbeats: {} }) };
+  const ring = { ...writer, client: writer.kv.port.ungatedClient({ ...mapCodec, heartbeats: {} }) };
   let written = 0;
   memberlist.pullState = async (from) => {
     if (written < lateWrites) await put(c, ring, 'k', 'a', ++written);

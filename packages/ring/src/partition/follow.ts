@@ -1,7 +1,7 @@
 import type { KvClient } from '@ml/kv';
 import { noMetrics, type PromRegistry, type Registerer, withMetricPrefix } from '@ml/metrics';
 import { checkOptions, Latest, type Runtime } from '@ml/runtime';
-import { RingOptionsError } from '../lookup/errors.ts';
+import { RingOptionsError } from '../option-rules.ts';
 import { KEY_OPTIONS } from '../options.ts';
 import { KeyFollower } from '../reader/follow-key.ts';
 import { PartitionRingDesc } from './desc.ts';

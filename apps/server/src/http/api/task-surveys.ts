@@ -40,11 +40,11 @@ export class TaskSurveys {
 
   /** Asks members and not only instances, because a worker that drains has left the ring. */
   async #ask(ring: RingWatch): Promise<TasksView> {
-    const { memberlist, taskChannel, runtime, joinState, isolation } = this.#watch.kv;
+    const { memberlist, port, runtime, joinState, isolation } = this.#watch.kv;
     const members = memberlist?.members() ?? [];
     const answers = await Promise.all(
       // ml-server runs no tasks, so one that is down need not delay the answer.
-      members.map(async (one) => (identityOf(one) ? [] : await taskChannel.list(one, ring.key))),
+      members.map(async (one) => (identityOf(one) ? [] : await port.tasks.list(one, ring.key))),
     );
     const reports = answers.flatMap((answer) => answer ?? []);
     if (reports.length > 0) this.#withTasks.add(ring);

@@ -36,7 +36,7 @@ export class Sidecar {
       runtime: kv.runtime,
       identity: instance,
       key: own.key,
-      client: kv.ungatedClient(ringCodec),
+      client: kv.port.ungatedClient(ringCodec),
       tokensStore,
       join: async (tokens, signal) => {
         this.#joined = await joinRing({ ...own, kv, instance, tokensStore: tokens, signal });
