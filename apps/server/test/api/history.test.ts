@@ -4,7 +4,7 @@ import type { JournalEntryView, SeriesView } from '../../src/contract/schema/his
 import { journalSchema, seriesSchema } from '../../src/contract/schema/history.ts';
 import { storeSchema } from '../../src/contract/schema/store.ts';
 import type { SimCluster } from '../support/cluster.ts';
-import { host, withPages } from '../support/pages.ts';
+import { CLASSIC, host, withPages } from '../support/pages.ts';
 
 describe('/api/v1/journal', () => {
   const entries = async (app: FastifyInstance, query = ''): Promise<JournalEntryView[]> => {
@@ -23,7 +23,7 @@ describe('/api/v1/journal', () => {
       });
       await runtime.runFor(1000);
       const from = runtime.clock.unixMs();
-      const url = `/ring?forget=${encodeURIComponent('b<script>')}`;
+      const url = `/ring?forget=${encodeURIComponent('b<script>')}&force=true`;
       await app.inject({ method: 'POST', url, headers: { host } });
       const late = await entries(app, `?from=${from}`);
       expect(late.map(({ kind, id, state }) => [kind, id, state])).toEqual([
@@ -37,14 +37,13 @@ describe('/api/v1/journal', () => {
         { kind: 'instanceJoined', id: 'a' },
         { kind: 'joined', id: 'a' },
       ]);
-    });
+    }, CLASSIC);
   });
 
-  test('takes an empty parameter as one that is missing', async () => {
+  test('refuses an empty parameter', async () => {
     await withPages(async (app) => {
-      const all = await entries(app);
-      expect(all.length).toBeGreaterThan(0);
-      expect(await entries(app, '?limit=&to=&id=')).toEqual(all);
+      const { statusCode, body } = await app.inject('/api/v1/journal?limit=');
+      expect([statusCode, body]).toEqual([400, expect.stringContaining('limit is empty')]);
     });
   });
 
@@ -61,7 +60,7 @@ describe('/api/v1/journal', () => {
         ['instanceUnhealthy', 'unhealthy'],
       ]);
       expect(found[1]?.note).toMatch(/^\d+\.\d s after the suspicion$/);
-    });
+    }, CLASSIC);
   });
 
   test.each([['from=soon'], ['limit=-1'], ['limit=many']])(
@@ -163,7 +162,7 @@ describe('/api/v1/events', () => {
       const journal = events.filter(({ name }) => name === 'journal');
       expect(journal.map(({ data }) => data.kind)).toEqual(['suspected', 'died', 'verdictFail']);
       expect(events.findLast(({ name }) => name === 'cluster')?.data).toMatchObject({ healthy: 1 });
-    });
+    }, CLASSIC);
   });
 
   test('tell once which keys a crash moves, as /owners has them', async () => {

@@ -155,7 +155,7 @@ test('an outage, its start and its journal outlast a late answer', async () => {
   await cluster.runFor(15_000);
   for (const id of ['metastore-0', 'metastore-1', 'metastore-2']) await chart.set(id, 'crashed');
   await cluster.runFor(15_000);
-  const { verdicts, cluster: member } = cluster.observer.watch;
+  const { verdicts, kv: member } = cluster.observer.watch;
   const [periods, journal] = [[...verdicts.queries.periods], member.journal.entries()];
   expect(periods.at(-1).state).toBe('fail');
 

@@ -143,7 +143,7 @@ describe('the cluster doctor', () => {
     const third = { ring: { replicationFactor: 2 }, memberlist: { gossipIntervalMs: 500 } };
     const { problem } = await diagnose({ third });
     expect(problem.cause).toBe(
-      '-ring.replication-factor is 2 at c instead of 1; -memberlist.gossip-interval is 0.5s at c instead of 0.2s',
+      '-ring.replication-factor is 2 at c instead of 3; -memberlist.gossip-interval is 0.5s at c instead of 0.2s',
     );
   });
 });

@@ -59,7 +59,7 @@ describe('/ring', () => {
   test('shows a page without external parts, with all names escaped', async () => {
     await withPages(async (app) => {
       const { body, headers } = await app.inject('/ring');
-      expect(body).toContain('after a crash the keys of an instance have none until it is back');
+      expect(body).toContain('the next healthy one owns it 20 s after a crash');
       expect(headers['content-type']).toBe('text/html; charset=utf-8');
       expect(headers['content-security-policy']).toContain("default-src 'none'");
       expect(body).toContain('b&#60;script&#62;');
@@ -114,7 +114,7 @@ describe('/ring', () => {
         method: 'POST',
         url: '/ring',
         headers: { host, 'content-type': 'application/x-www-form-urlencoded' },
-        payload: new URLSearchParams({ forget: 'b<script>' }).toString(),
+        payload: new URLSearchParams({ forget: 'b<script>', force: 'true' }).toString(),
       });
       expect([answer.statusCode, answer.headers.location, answer.body]).toEqual([302, '#', '']);
       const { shards } = (await app.inject({ url: '/ring', headers: json })).json();
@@ -124,7 +124,7 @@ describe('/ring', () => {
 
   test('also takes the instance from the query', async () => {
     await withPages(async (app) => {
-      const url = `/ring?forget=${encodeURIComponent('b<script>')}`;
+      const url = `/ring?forget=${encodeURIComponent('b<script>')}&force=true`;
       expect((await app.inject({ method: 'POST', url, headers: { host } })).statusCode).toBe(302);
     });
   });
@@ -241,7 +241,7 @@ describe('/memberlist', () => {
         PMax: 5,
         PCur: 2,
         DMin: 0,
-        DMax: 110, // K-80
+        DMax: 111, // K-80
         DCur: 0,
       });
       expect(body.Store['collectors/ml-ring']).toMatchObject({
