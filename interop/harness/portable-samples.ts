@@ -1,6 +1,11 @@
 import { buildPackets, decodePacket, encodeMessage, type PacketMessage } from '@ml/gossip/wire';
 import { inMemoryKv } from '@ml/kv';
-import { UsageStatsSeed, usageStatsCodec, Versions, versionsCodec } from '@ml/kv/pyroscope';
+import {
+  UsageStatsSeed,
+  usageStatsCodec,
+  Versions,
+  versionsCodec,
+} from '@ml/kv/internal/pyroscope';
 import { decodeKeyValuePair, encodeKeyValuePair } from '@ml/kv/wire';
 import { createRing, hashKey, ringCodec, Write } from '@ml/ring';
 import { InstanceDesc, RingDesc, Tokens } from '@ml/ring/model';

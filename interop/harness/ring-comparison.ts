@@ -9,7 +9,7 @@ import {
   ringCodec,
 } from '@ml/ring';
 import type { RingDesc } from '@ml/ring/model';
-import { Latest } from '@ml/runtime';
+import { Latest } from '@ml/runtime/internal';
 import { VirtualRuntime } from '@ml/runtime/virtual';
 
 import type { RandomRing } from './random-rings.ts';

@@ -1,4 +1,4 @@
-import { resolveConfig } from '@ml/config';
+import { resolveConfig } from '@ml/config/internal';
 import { nodeResolver } from '@ml/dns-discovery/node';
 import type { MemberlistKv } from '@ml/kv';
 import { promRegisterer } from '@ml/metrics/prom';

@@ -1,4 +1,4 @@
-import { resolveConfig } from '@ml/config';
+import { resolveConfig } from '@ml/config/internal';
 import { expect, onTestFinished, test } from 'vitest';
 import { readConfig, readFlags } from '../src/cli/read-config.ts';
 import { clusterOptions } from '../src/config/flags/cluster.ts';

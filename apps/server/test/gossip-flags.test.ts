@@ -1,4 +1,5 @@
-import { describeOptions, loadConfig } from '@ml/config';
+import { loadConfig } from '@ml/config';
+import { describeOptions } from '@ml/config/internal';
 import { expect, test } from 'vitest';
 import { clusterOptions, tcpTransportOptions } from '../src/config/flags/cluster.ts';
 import { serverSection } from '../src/config/server-config.ts';

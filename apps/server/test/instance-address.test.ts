@@ -1,5 +1,7 @@
-import { type PartialConfig, resolveConfig } from '@ml/config';
-import { type NetworkInterface, parseIp } from '@ml/transport';
+import type { PartialConfig } from '@ml/config';
+import { resolveConfig } from '@ml/config/internal';
+import type { NetworkInterface } from '@ml/transport';
+import { parseIp } from '@ml/transport/internal';
 import { describe, expect, test } from 'vitest';
 import { type ServerConfig, serverSection } from '../src/config/server-config.ts';
 import { instanceAddress } from '../src/member/instance-address.ts';

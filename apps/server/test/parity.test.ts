@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import { describeOptions, parseDuration } from '@ml/config';
+import { describeOptions, parseDuration } from '@ml/config/internal';
 import { describe, expect, test } from 'vitest';
 import { z } from 'zod';
 import { serverSection } from '../src/config/server-config.ts';

@@ -1,4 +1,4 @@
-import { resolveConfig } from '@ml/config';
+import { resolveConfig } from '@ml/config/internal';
 import { expect, test } from 'vitest';
 import { serverSection } from '../src/config/server-config.ts';
 import { ringNamed } from '../src/watch/rings.ts';

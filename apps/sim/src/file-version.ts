@@ -1,4 +1,4 @@
-import { isRecord } from '@ml/runtime';
+import { isRecord } from '@ml/runtime/internal';
 
 /**
  * The current version of each file format of the simulator. A file without `version` is from before formats had one.

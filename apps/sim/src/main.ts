@@ -1,5 +1,5 @@
 import { stderr, stdout } from 'node:process';
-import { endWithReader } from '@ml/runtime/node';
+import { endWithReader } from '@ml/runtime/internal/node';
 import { endOnSignalsAsInit } from './node-signals.ts';
 
 endOnSignalsAsInit();

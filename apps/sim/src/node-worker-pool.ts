@@ -1,5 +1,6 @@
 import { parentPort, Worker } from 'node:worker_threads';
-import { errorMessage, Mailbox, MlError, onAbort } from '@ml/runtime';
+import { errorMessage, MlError } from '@ml/runtime';
+import { Mailbox, onAbort } from '@ml/runtime/internal';
 import { isUsage, SimUsageError } from './errors.ts';
 
 /** A worker thread died. */

@@ -1,4 +1,4 @@
-import { parseDuration } from '@ml/config';
+import { parseDuration } from '@ml/config/internal';
 import * as z from 'zod';
 
 // Values in scenario files and flags.

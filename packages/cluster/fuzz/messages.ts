@@ -1,6 +1,6 @@
 import { assert, type Random } from '@ml/runtime';
 import type { Transport } from '@ml/transport';
-import { concatBytes } from '@ml/wire';
+import { concatBytes } from '@ml/wire/internal';
 import { bytesFrame, FRAME, valueFrame } from '../src/connections/frames.ts';
 import { handshakeFrame } from '../src/connections/handshake.ts';
 import { decodeMemberData, encodeMemberData } from '../src/members/member-data.ts';

@@ -1,4 +1,5 @@
-import { assert, isRecord, type Random } from '@ml/runtime';
+import { assert, type Random } from '@ml/runtime';
+import { isRecord } from '@ml/runtime/internal';
 
 const NUMBERS = [0, 1, -1, 0.5, 2 ** 32, Number.MAX_SAFE_INTEGER, 1e300, Infinity, Number.NaN];
 const OTHERS = [null, true, '', 'a', '__proto__', [], [[]], {}, Uint8Array.of(1), new Date(0)];

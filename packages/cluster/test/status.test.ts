@@ -1,6 +1,6 @@
 import { StaticResolver } from '@ml/dns-discovery/testing';
 import { describe, expect, test } from 'vitest';
-import { type ClusterObserver, observeCluster } from '../src/core.ts';
+import { type ClusterObserver, observeCluster } from '../src/health/observer.ts';
 import { parseReport } from '../src/health/report.ts';
 import { type Process, World } from './support/world.ts';
 

@@ -1,5 +1,6 @@
 import { assert } from '@ml/runtime';
-import { ConfigError, loadConfig, renderYaml } from '../src/index.ts';
+import { ConfigError, loadConfig } from '../src/index.ts';
+import { renderYaml } from '../src/reference.ts';
 import { sample } from '../test/support/sample.ts';
 
 export const configSeeds: readonly Uint8Array[] = [

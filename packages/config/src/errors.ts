@@ -1,4 +1,5 @@
-import { MlError, redactSecrets } from '@ml/runtime';
+import { MlError } from '@ml/runtime';
+import { redactSecrets } from '@ml/runtime/internal';
 
 /** One problem with a configuration. */
 export interface ConfigFault {

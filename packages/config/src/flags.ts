@@ -1,4 +1,4 @@
-import { nearest } from '@ml/runtime';
+import { nearest } from '@ml/runtime/internal';
 import type { ConfigFault } from './errors.ts';
 import { leavesOf, type Section } from './section.ts';
 

@@ -1,4 +1,5 @@
-import { assert, checkOptions, isRecord } from '@ml/runtime';
+import { assert } from '@ml/runtime';
+import { checkOptions, isRecord } from '@ml/runtime/internal';
 import { ConfigError, type ConfigFault } from './errors.ts';
 import { type Environment, expandEnv } from './expand-env.ts';
 import { type ParsedFlags, readFlags } from './flags.ts';

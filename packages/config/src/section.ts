@@ -1,4 +1,5 @@
-import { assert, checkOptions, isRecord } from '@ml/runtime';
+import { assert } from '@ml/runtime';
+import { checkOptions, isRecord } from '@ml/runtime/internal';
 import * as z from 'zod';
 import type { Value } from './value.ts';
 

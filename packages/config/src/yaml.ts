@@ -1,4 +1,5 @@
-import { errorMessage, nearest } from '@ml/runtime';
+import { errorMessage } from '@ml/runtime';
+import { nearest } from '@ml/runtime/internal';
 import {
   type Alias,
   type Document,

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
-import { loadConfig, quoteAddresses } from '../src/index.ts';
+import { loadConfig } from '../src/index.ts';
+import { quoteAddresses } from '../src/quote-addresses.ts';
 import { sample } from './support/sample.ts';
 
 test.each([

@@ -1,14 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import {
-  ConfigError,
-  durationMs,
-  int,
-  loadConfig,
-  option,
-  resolveConfig,
-  section,
-  string,
-} from '../src/index.ts';
+import { ConfigError, durationMs, int, loadConfig, option, section, string } from '../src/index.ts';
+import { resolveConfig } from '../src/load.ts';
 import { type Sample, sample } from './support/sample.ts';
 
 const DEFAULTS: Sample = {

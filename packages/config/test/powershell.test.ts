@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
-import { loadConfig, option, parseFlags, rejoinFlags, section, string } from '../src/index.ts';
+import { parseFlags, rejoinFlags } from '../src/flags.ts';
+import { loadConfig, option, section, string } from '../src/index.ts';
 
 const text = (flag: string) => option(string(), { flag, default: '', help: 'Text.' });
 const options = section({ log: text('log'), level: text('log.level'), join: text('a.b.join') });

@@ -3,23 +3,24 @@ import { parse } from 'yaml';
 import {
   bool,
   bytes,
-  defaultsOf,
-  describeOptions,
   durationMs,
   int,
   loadConfig,
   mount,
   oneOf,
   option,
-  renderDefaultYaml,
   renderHelp,
-  renderReference,
-  renderYaml,
-  resolveConfig,
   section,
   string,
   stringList,
 } from '../src/index.ts';
+import { defaultsOf, resolveConfig } from '../src/load.ts';
+import {
+  describeOptions,
+  renderDefaultYaml,
+  renderReference,
+  renderYaml,
+} from '../src/reference.ts';
 
 const tls = section({
   enabled: option(bool(), { flag: 'memberlist.tls-enabled', default: false, help: 'Use TLS.' }),

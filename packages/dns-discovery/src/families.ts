@@ -1,4 +1,5 @@
-import { BoundedMap, type Clock } from '@ml/runtime';
+import type { Clock } from '@ml/runtime';
+import { BoundedMap } from '@ml/runtime/internal';
 import type { Resolver } from './resolver.ts';
 
 /** Two for each host name. */

@@ -1,5 +1,5 @@
 import { type Counter, type Gauge, type Registerer, withMetricPrefix } from '@ml/metrics';
-import { onAbort } from '@ml/runtime';
+import { onAbort } from '@ml/runtime/internal';
 
 /** The counters of a {@link DnsProvider}. They have the names of dskit, without its prefix and its label `name`. D-11 */
 export interface DnsMetrics {

@@ -1,11 +1,6 @@
 import type { PromRegistry, Registerer } from '@ml/metrics';
-import {
-  checkOptions,
-  type LogOption,
-  loggerOf,
-  splitOptions,
-  withoutUndefined,
-} from '@ml/runtime';
+import { type LogOption, loggerOf } from '@ml/runtime';
+import { checkOptions, splitOptions, withoutUndefined } from '@ml/runtime/internal';
 import { nodeRuntime } from '@ml/runtime/node';
 import { DnsOptionsError } from './errors.ts';
 import { type NodeResolverOptions, nodeResolver } from './node-resolver.ts';

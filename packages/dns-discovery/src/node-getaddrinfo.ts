@@ -1,5 +1,6 @@
 import { promises as dns } from 'node:dns';
-import { errorCode, errorMessage, untilAborted } from '@ml/runtime';
+import { errorMessage } from '@ml/runtime';
+import { errorCode, untilAborted } from '@ml/runtime/internal';
 import { queryError } from './node-queries.ts';
 
 /** The lookups of this process that wait or run, oldest first. Callers share the one for a name, which bounds the queue. */

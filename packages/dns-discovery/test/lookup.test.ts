@@ -1,7 +1,8 @@
 import { VirtualRuntime } from '@ml/runtime/virtual';
 import { describe, expect, test } from 'vitest';
-import { DnsQueryError, parseSpec } from '../src/index.ts';
+import { DnsQueryError } from '../src/index.ts';
 import { lookup } from '../src/lookup.ts';
+import { parseSpec } from '../src/spec.ts';
 import { StaticResolver } from '../src/static-resolver.ts';
 
 function zone(): StaticResolver {

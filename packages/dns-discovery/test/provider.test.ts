@@ -2,7 +2,8 @@ import { memoryMetrics, type Registerer } from '@ml/metrics';
 import { recordingLogger } from '@ml/runtime';
 import { VirtualRuntime } from '@ml/runtime/virtual';
 import { describe, expect, test } from 'vitest';
-import { DEFAULT_KEEP_LAST_GOOD_MS, DnsLookupError, DnsProvider } from '../src/index.ts';
+import { DnsLookupError, DnsProvider } from '../src/index.ts';
+import { DEFAULT_KEEP_LAST_GOOD_MS } from '../src/provider.ts';
 import { StaticResolver } from '../src/static-resolver.ts';
 
 interface Fixture {

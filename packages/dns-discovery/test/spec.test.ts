@@ -1,6 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { DnsSpecError, hasDnsPrefix, isDynamic, joinEntries, parseSpec } from '../src/index.ts';
+import { DnsSpecError } from '../src/index.ts';
+import { hasDnsPrefix, isDynamic, joinEntries, parseSpec } from '../src/spec.ts';
 
 describe('an entry', () => {
   test.each([

@@ -1,5 +1,6 @@
 import { assert, type Random } from '@ml/runtime';
-import { concatBytes, sameBytes, WireError } from '@ml/wire';
+import { WireError } from '@ml/wire';
+import { concatBytes, sameBytes } from '@ml/wire/internal';
 import { createKeyring } from '../src/settings/node-keyring.ts';
 import {
   ENCRYPTION_OVERHEAD_BYTES,

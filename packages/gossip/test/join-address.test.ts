@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
-import { JoinAddressError, parseJoinAddress } from '../src/index.ts';
+import { JoinAddressError } from '../src/index.ts';
+import { parseJoinAddress } from '../src/join/address.ts';
 
 test.each([
   ['1.2.3.4', '', '1.2.3.4', 8301],

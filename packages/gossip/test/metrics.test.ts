@@ -1,4 +1,5 @@
-import { catalog, memoryMetrics, noMetrics } from '@ml/metrics';
+import { memoryMetrics, noMetrics } from '@ml/metrics';
+import { catalog } from '@ml/metrics/internal';
 import { expect, test } from 'vitest';
 import { createGossipMetrics } from '../src/metrics.ts';
 import { Cluster } from './cluster.ts';

@@ -1,13 +1,7 @@
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
-import {
-  concatBytes,
-  decodeZoneMeta,
-  encodeUtf8,
-  encodeZoneMeta,
-  lzwEncode,
-  type ZoneRouting,
-} from '@ml/wire';
+import { decodeZoneMeta, encodeUtf8, type ZoneRouting } from '@ml/wire';
+import { concatBytes, encodeZoneMeta, lzwEncode } from '@ml/wire/internal';
 import { describe, expect, test } from 'vitest';
 import type { Delegate } from '../src/delegate.ts';
 import type { MemberState } from '../src/events.ts';

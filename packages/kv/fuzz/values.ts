@@ -1,12 +1,6 @@
 import { assert, MlError } from '@ml/runtime';
-import {
-  concatBytes,
-  encodeUtf8,
-  ProtobufWriter,
-  sameBytes,
-  snappyDecode,
-  snappyEncode,
-} from '@ml/wire';
+import { encodeUtf8, ProtobufWriter, snappyDecode, snappyEncode } from '@ml/wire';
+import { concatBytes, sameBytes } from '@ml/wire/internal';
 import { Beacons, beaconsCodec } from '../src/codecs/beacons.ts';
 import type { Codec } from '../src/codecs/codec.ts';
 import { counterCodec } from '../src/codecs/counter.ts';

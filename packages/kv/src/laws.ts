@@ -1,4 +1,4 @@
-import { checkOptions } from '@ml/runtime';
+import { checkOptions } from '@ml/runtime/internal';
 import type { Mergeable } from './codecs/mergeable.ts';
 
 /** A property that every mergeable type must satisfy. `check` throws a {@link LawBroken} if the values violate it. */

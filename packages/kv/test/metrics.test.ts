@@ -1,9 +1,11 @@
 import { readFileSync } from 'node:fs';
-import { catalog, noMetrics } from '@ml/metrics';
+import { noMetrics } from '@ml/metrics';
+import { catalog } from '@ml/metrics/internal';
 import { describe, expect, test } from 'vitest';
 import { z } from 'zod';
 import { meteredKv } from '../src/clients.ts';
-import { inMemoryKv, stringCodec } from '../src/index.ts';
+import { stringCodec } from '../src/codecs/string.ts';
+import { inMemoryKv } from '../src/index.ts';
 import { kvMetrics } from '../src/metrics.ts';
 
 const reference = z

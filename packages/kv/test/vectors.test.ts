@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, test } from 'vitest';
-import { stringCodec } from '../src/index.ts';
+import { stringCodec } from '../src/codecs/string.ts';
 import { decodeKeyValuePair, encodeKeyValuePair } from '../src/wire.ts';
 import { toHex, utf8 } from './support/bytes.ts';
 import { put, seen, TestCluster } from './support/cluster.ts';

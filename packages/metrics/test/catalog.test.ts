@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
-import { catalog, noMetrics, withMetricPrefix } from '../src/index.ts';
+import { catalog } from '../src/catalog.ts';
+import { noMetrics, withMetricPrefix } from '../src/index.ts';
 
 test('a catalog lists every metric once, sorted, with its full name and labels', () => {
   const all = catalog(noMetrics);

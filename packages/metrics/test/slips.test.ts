@@ -1,6 +1,8 @@
 import { Registry } from 'prom-client';
 import { expect, test } from 'vitest';
-import { asRegisterer, catalog, memoryMetrics, withMetricPrefix } from '../src/index.ts';
+import { catalog } from '../src/catalog.ts';
+import { memoryMetrics, withMetricPrefix } from '../src/index.ts';
+import { asRegisterer } from '../src/registry.ts';
 
 const spec = { name: 'g', help: 'h', labels: ['code'] };
 

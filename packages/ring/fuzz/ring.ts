@@ -1,6 +1,7 @@
 import { CodecError } from '@ml/kv';
 import { assert } from '@ml/runtime';
-import { sameBytes, snappyEncode } from '@ml/wire';
+import { snappyEncode } from '@ml/wire';
+import { sameBytes } from '@ml/wire/internal';
 import { ringCodec } from '../src/index.ts';
 import { RingDesc } from '../src/model/desc.ts';
 import { partitionRingCodec } from '../src/partition/codec.ts';

@@ -3,4 +3,4 @@ export { RING_DEFAULTS, withJoinDefaults } from './join/defaults.ts';
 export { warnOfContradictions } from './lifecycle/contradictions.ts';
 export { MAX_HEARTBEAT_AHEAD_MS } from './lookup/freshness.ts';
 export { adaptiveQuorumStrategy } from './lookup/replication-strategy.ts';
-export { DEFAULT_MAX_INSTANCES } from './model/codec.ts';
+export { createRingCodec, DEFAULT_MAX_INSTANCES } from './model/codec.ts';

@@ -1,4 +1,4 @@
-import { checkOptions, type OptionRule, optionRules } from '@ml/runtime';
+import { checkOptions, type OptionRule, optionRules } from '@ml/runtime/internal';
 import { GIVEN } from './option-rules.ts';
 
 /** The option names of everything that follows or writes a key of the store. */

@@ -1,2 +1,1 @@
-export { endWithReader } from './node-output.ts';
 export { type NodeRuntimeOptions, nodeRuntime } from './node-runtime.ts';

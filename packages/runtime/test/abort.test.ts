@@ -1,16 +1,7 @@
 import { getEventListeners } from 'node:events';
 import { describe, expect, test } from 'vitest';
-import {
-  AbortedError,
-  abortReason,
-  MlError,
-  onAbort,
-  sleep,
-  TimeoutError,
-  throwIfAborted,
-  timeoutSignal,
-  untilAborted,
-} from '../src/index.ts';
+import { abortReason, onAbort, timeoutSignal, untilAborted } from '../src/abort.ts';
+import { AbortedError, MlError, sleep, TimeoutError, throwIfAborted } from '../src/index.ts';
 import { VirtualRuntime } from '../src/virtual/virtual-runtime.ts';
 
 describe('abortReason', () => {

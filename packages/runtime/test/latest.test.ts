@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { Latest, sleep } from '../src/index.ts';
+import { sleep } from '../src/index.ts';
+import { Latest } from '../src/latest.ts';
 import { VirtualRuntime } from '../src/virtual/virtual-runtime.ts';
 
 describe('Latest', () => {

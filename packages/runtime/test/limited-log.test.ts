@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
-import { LimitedLog, recordingLogger } from '../src/index.ts';
+import { recordingLogger } from '../src/index.ts';
+import { LimitedLog } from '../src/limited-log.ts';
 
 function limitedLog(): {
   readonly limited: LimitedLog;

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { Mailbox } from '../src/index.ts';
+import { Mailbox } from '../src/mailbox.ts';
 
 async function drain<T>(mailbox: Mailbox<T>): Promise<T[]> {
   mailbox.close();

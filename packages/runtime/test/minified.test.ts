@@ -1,6 +1,7 @@
 import { expect, onTestFinished, test } from 'vitest';
-import { TimeoutError, untilReady } from '../src/index.ts';
+import { TimeoutError } from '../src/index.ts';
 import { nodeRuntime } from '../src/node.ts';
+import { untilReady } from '../src/until-ready.ts';
 
 test('a wait keeps its reason when a minifier has renamed the classes', async () => {
   const rename = (value: string) => void Object.defineProperty(TimeoutError, 'name', { value });

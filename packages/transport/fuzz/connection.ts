@@ -1,5 +1,5 @@
 import { assert, type Random } from '@ml/runtime';
-import { concatBytes, md5, sameBytes } from '@ml/wire';
+import { concatBytes, md5, sameBytes } from '@ml/wire/internal';
 import { encodeFrame } from '../src/tcp/persistent/frames.ts';
 import { encodePacket, PERSISTENT_TYPE } from '../src/tcp/wire.ts';
 import { type MemoryMember, memoryMember } from '../test/helpers/memory-member.ts';

@@ -1,4 +1,4 @@
-import { errorCode } from '@ml/runtime';
+import { errorCode } from '@ml/runtime/internal';
 import { formatAddress } from './address.ts';
 import { BindError } from './errors.ts';
 import type { Address } from './transport.ts';

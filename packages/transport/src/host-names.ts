@@ -1,4 +1,5 @@
-import { BoundedMap, errorMessage, type Runtime, timeoutSignal, untilAborted } from '@ml/runtime';
+import { errorMessage, type Runtime } from '@ml/runtime';
+import { BoundedMap, timeoutSignal, untilAborted } from '@ml/runtime/internal';
 import { isWildcard } from './advertise.ts';
 import { AdvertiseError, BindError, DialError } from './errors.ts';
 import { isLoopback, type NetworkInterface } from './interfaces.ts';

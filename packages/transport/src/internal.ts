@@ -1,2 +1,12 @@
 /** For the other `@ml` packages of the same version. It can change in any release. */
+
+export { formatAddress } from './address.ts';
+export { closeStream } from './close-stream.ts';
+export {
+  isLoopback,
+  privateInterfaceNames,
+  selectFirstAddress,
+  withoutContainerBridges,
+} from './interfaces.ts';
+export { canonicalIp, formatIp, networkContains, parseIp, parseNetwork } from './ip.ts';
 export { type TcpTransportFlags, tcpTransportDefaults } from './tcp/options.ts';

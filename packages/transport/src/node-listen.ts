@@ -1,13 +1,12 @@
+import { loggerOf, type Runtime } from '@ml/runtime';
 import {
   checkOptions,
   isRecord,
   kindOf,
-  loggerOf,
   optionRules,
-  type Runtime,
   redactSecrets,
   unknownOption,
-} from '@ml/runtime';
+} from '@ml/runtime/internal';
 import { nodeRuntime } from '@ml/runtime/node';
 import { parseAddress, withoutBrackets } from './address.ts';
 import { isPortUnavailable } from './bind.ts';

@@ -1,12 +1,7 @@
 import { assert } from '@ml/runtime';
-import {
-  lzwDecode,
-  lzwEncode,
-  sameBytes,
-  snappyDecode,
-  snappyEncode,
-  WireError,
-} from '../src/index.ts';
+import { sameBytes } from '../src/bytes.ts';
+import { snappyDecode, snappyEncode, WireError } from '../src/index.ts';
+import { lzwDecode, lzwEncode } from '../src/lzw.ts';
 
 const MAX_BYTES = 1 << 20;
 

@@ -1,4 +1,4 @@
-import { checkOptions } from '@ml/runtime';
+import { checkOptions } from '@ml/runtime/internal';
 import { toBytes } from './bytes.ts';
 import { WireError } from './errors.ts';
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { concatBytes, sameBytes } from '../src/index.ts';
+import { concatBytes, sameBytes } from '../src/bytes.ts';
 
 test('two byte strings are the same only if all their bytes are', () => {
   expect(sameBytes(Uint8Array.of(1, 2), Uint8Array.of(1, 2))).toBe(true);

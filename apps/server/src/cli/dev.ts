@@ -1,10 +1,11 @@
 import { relative } from 'node:path';
 import { stdout } from 'node:process';
-import { resolveConfig } from '@ml/config';
+import { resolveConfig } from '@ml/config/internal';
 import { StaticResolver } from '@ml/dns-discovery/testing';
-import { Closer, type Logger } from '@ml/runtime';
+import type { Logger } from '@ml/runtime';
+import { Closer } from '@ml/runtime/internal';
 import { nodeRuntime } from '@ml/runtime/node';
-import { formatAddress } from '@ml/transport';
+import { formatAddress } from '@ml/transport/internal';
 import { type ServerConfig, serverSection } from '../config/server-config.ts';
 import { freePortFrom } from '../http/listen.ts';
 import { nodeLogger } from '../member/logger.ts';

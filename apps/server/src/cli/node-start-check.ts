@@ -1,9 +1,10 @@
 import { access, constants, readFile } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { decodeValuesFile } from '@ml/kv/wire';
-import { errorCode, errorMessage } from '@ml/runtime';
+import { errorMessage } from '@ml/runtime';
+import { errorCode } from '@ml/runtime/internal';
 import { type Address, parseAddress } from '@ml/transport';
-import { nodeInterfaces } from '@ml/transport/node';
+import { nodeInterfaces } from '@ml/transport/internal/node';
 import type { ServerConfig } from '../config/server-config.ts';
 import type { Diagnosis } from '../doctor/diagnosis.ts';
 import { readAdminToken } from '../http/admin-token.ts';

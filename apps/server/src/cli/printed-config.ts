@@ -1,4 +1,4 @@
-import { describeOptions, renderYaml } from '@ml/config';
+import { describeOptions, renderYaml } from '@ml/config/internal';
 import { parseDocument } from 'yaml';
 import { serverSection } from '../config/server-config.ts';
 import type { Loaded } from './read-config.ts';

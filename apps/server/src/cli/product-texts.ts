@@ -1,4 +1,5 @@
-import { ConfigError, type ParsedFlags } from '@ml/config';
+import { ConfigError } from '@ml/config';
+import type { ParsedFlags } from '@ml/config/internal';
 import { ConfigFileError, type Fetched, isUrl, readConfigFile } from '../config/config-source.ts';
 import { redacted } from '../contract/credentials.ts';
 import { chartOf, productIn } from '../products/product-file.ts';

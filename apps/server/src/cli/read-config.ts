@@ -1,15 +1,12 @@
+import { bool, ConfigError, type ConfigFault, loadConfig } from '@ml/config';
 import {
-  bool,
-  ConfigError,
-  type ConfigFault,
   describeOptions,
-  loadConfig,
   type ParsedFlags,
   parseDuration,
   parseFlags,
   rejoinFlags,
   renderYaml,
-} from '@ml/config';
+} from '@ml/config/internal';
 import {
   type Fetched,
   isUrl,

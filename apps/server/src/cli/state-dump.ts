@@ -1,6 +1,6 @@
 import { getHeapStatistics } from 'node:v8';
 import type { Logger } from '@ml/runtime';
-import { formatAddress } from '@ml/transport';
+import { formatAddress } from '@ml/transport/internal';
 import { readinessText } from '../member/member.ts';
 import type { Server } from '../server.ts';
 

@@ -1,5 +1,7 @@
 // The options whose absence means something else than their default written out.
-import { describeOptions, type Section } from '@ml/config';
+
+import type { Section } from '@ml/config';
+import { describeOptions } from '@ml/config/internal';
 
 /** What every member of the product's cluster shares. Addresses and names are those of one process. */
 export const INHERITED: RegExp = /^memberlist\.(join$|cluster-label|tls-)/;

@@ -1,6 +1,6 @@
 import { readFileSync, statSync } from 'node:fs';
 import { decodeFile } from '@ml/config';
-import { hideSecret } from '@ml/transport/node';
+import { hideSecret } from '@ml/transport/internal/node';
 import type { ServerConfig } from './server-config.ts';
 
 export const SECRET_VARIABLE = 'ML_CLUSTER_SECRET';

@@ -1,5 +1,5 @@
 // `-print.config` up to 0.10.0 listed every option with that release's default. Such a file opens, but those defaults are no choices.
-import { isRecord } from '@ml/runtime';
+import { isRecord } from '@ml/runtime/internal';
 
 /** The block as it was printed. Its second option does not exist any more. */
 const PRINTED_JOIN_WAIT = /^(values:\r?\n +file_path:.*\r?\n) +join_wait: *(.*)/m;

@@ -1,4 +1,4 @@
-import { defaultsOf } from '@ml/config';
+import { defaultsOf } from '@ml/config/internal';
 import type { Product } from '../products/product.ts';
 import { type RingFlags, ringSection } from './flags/ring.ts';
 

@@ -1,5 +1,5 @@
 import type { ConfigFault } from '@ml/config';
-import { nearest } from '@ml/runtime';
+import { nearest } from '@ml/runtime/internal';
 import type { ProductSettings } from '../products/settings.ts';
 
 /** What `-config.ignore-unknown` has skipped. */

@@ -1,6 +1,6 @@
 import { type AnyMergeable, LwwMap } from '@ml/kv';
-import { Beacons, ElectedReplica } from '@ml/kv/grafana';
-import { UsageStatsSeed, Versions } from '@ml/kv/pyroscope';
+import { Beacons, ElectedReplica } from '@ml/kv/internal/grafana';
+import { UsageStatsSeed, Versions } from '@ml/kv/internal/pyroscope';
 import type { InstanceDesc } from '@ml/ring';
 import { RingDesc } from '@ml/ring/model';
 import { PartitionRingDesc, partitionRingStatus } from '@ml/ring/partition';

@@ -1,5 +1,5 @@
 import { decodeKeyValuePair, splitPairs } from '@ml/kv/wire';
-import { createRingCodec } from '@ml/ring';
+import { createRingCodec } from '@ml/ring/internal';
 import { MlError } from '@ml/runtime';
 import { isMemberOf } from '../member/member-name.ts';
 import type { Problem } from './problems.ts';

@@ -1,4 +1,4 @@
-import { joinEntries } from '@ml/dns-discovery';
+import { joinEntries } from '@ml/dns-discovery/internal';
 import type { MemberlistKv } from '@ml/kv';
 import { type Logger, type Runtime, sleep } from '@ml/runtime';
 import type { ServerConfig } from '../config/server-config.ts';

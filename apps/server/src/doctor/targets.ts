@@ -1,8 +1,9 @@
 import type { DnsProvider } from '@ml/dns-discovery';
-import { isDynamic } from '@ml/dns-discovery';
-import { parseJoinAddress } from '@ml/gossip';
+import { isDynamic } from '@ml/dns-discovery/internal';
+import { parseJoinAddress } from '@ml/gossip/internal';
 import { errorMessage } from '@ml/runtime';
-import { type Address, parseIp } from '@ml/transport';
+import type { Address } from '@ml/transport';
+import { parseIp } from '@ml/transport/internal';
 import { described, type Problem, problems } from './problems.ts';
 
 /** Addresses of one join entry that are looked at. */

@@ -1,4 +1,4 @@
-import { unknownOption } from '@ml/runtime';
+import { unknownOption } from '@ml/runtime/internal';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import { ProblemError } from '../contract/problem.ts';
 

@@ -1,6 +1,7 @@
 import { once } from 'node:events';
 import { createServer } from 'node:net';
-import { errorCode, errorMessage, MlError } from '@ml/runtime';
+import { errorMessage, MlError } from '@ml/runtime';
+import { errorCode } from '@ml/runtime/internal';
 import type { FastifyInstance } from 'fastify';
 
 /** The pages cannot be served at the wanted address, mostly because another process has the port. Nothing stays open. */

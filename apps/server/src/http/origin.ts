@@ -1,4 +1,4 @@
-import { parseIp } from '@ml/transport';
+import { parseIp } from '@ml/transport/internal';
 
 /** The headers in which a browser says what page sent a request. */
 export interface OriginHeaders {

@@ -1,4 +1,4 @@
-import { errorCode } from '@ml/runtime';
+import { errorCode } from '@ml/runtime/internal';
 import type { FastifyReply } from 'fastify';
 import { ProblemError, type ProblemInit } from '../contract/problem.ts';
 

@@ -3,7 +3,8 @@ import { type Counter, noMetrics, type Registerer } from '@ml/metrics';
 import type { JoinedRing } from '@ml/ring';
 import type { InstanceIdentity, TokensStore } from '@ml/ring/lifecycle';
 import type { RingDesc, Tokens } from '@ml/ring/model';
-import { errorMessage, onAbort, type Runtime, sleep, untilAborted } from '@ml/runtime';
+import { errorMessage, type Runtime, sleep } from '@ml/runtime';
+import { onAbort, untilAborted } from '@ml/runtime/internal';
 import type { HealthCheckConfig } from '../config/health-check-config.ts';
 
 /** Checks a service once. Resolves to why it failed, or to undefined if it passed. Never rejects. */

@@ -1,14 +1,9 @@
 import type { Member } from '@ml/gossip';
 import { NODE_STATE, type PushPullRecord } from '@ml/gossip/wire';
 import type { MemberlistKv } from '@ml/kv';
-import { BoundedMap, timeoutSignal } from '@ml/runtime';
-import {
-  type Address,
-  DialError,
-  formatAddress,
-  parseAddress,
-  type Transport,
-} from '@ml/transport';
+import { BoundedMap, timeoutSignal } from '@ml/runtime/internal';
+import { type Address, DialError, parseAddress, type Transport } from '@ml/transport';
+import { formatAddress } from '@ml/transport/internal';
 import { askForState } from './question.ts';
 import { isProducts } from './shared-settings.ts';
 

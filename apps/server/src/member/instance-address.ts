@@ -1,14 +1,12 @@
+import { type Address, AdvertiseError, type NetworkInterface } from '@ml/transport';
 import {
-  type Address,
-  AdvertiseError,
   formatIp,
   isLoopback,
-  type NetworkInterface,
   parseIp,
   privateInterfaceNames,
   selectFirstAddress,
   withoutContainerBridges,
-} from '@ml/transport';
+} from '@ml/transport/internal';
 import type { ServerConfig } from '../config/server-config.ts';
 
 /** What {@link instanceAddress} depends on. */

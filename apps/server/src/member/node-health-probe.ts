@@ -1,7 +1,7 @@
 import { get as httpGet } from 'node:http';
 import { get as httpsGet } from 'node:https';
 import { connect } from 'node:net';
-import { errorCode } from '@ml/runtime';
+import { errorCode } from '@ml/runtime/internal';
 import type { HealthCheckConfig } from '../config/health-check-config.ts';
 import type { HealthProbe } from './checked-instance.ts';
 

@@ -1,5 +1,6 @@
 import type { MemberlistKvOptions } from '@ml/kv';
-import { BoundedMap, type Clock } from '@ml/runtime';
+import type { Clock } from '@ml/runtime';
+import { BoundedMap } from '@ml/runtime/internal';
 
 type PingDelegate = NonNullable<MemberlistKvOptions['ping']>;
 

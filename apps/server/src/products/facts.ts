@@ -1,4 +1,4 @@
-import { parseDuration } from '@ml/config';
+import { parseDuration } from '@ml/config/internal';
 import type { GossipSettings, RingOperation, RingStrategy } from '../contract/schema/cluster.ts';
 import type { KeyHash } from '../contract/schema/owners.ts';
 import type { PodSource } from './service-address.ts';

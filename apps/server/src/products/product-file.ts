@@ -1,5 +1,7 @@
-import { ConfigError, quoteAddresses, type SyntaxFault, syntaxFaults } from '@ml/config';
-import { errorMessage, isRecord } from '@ml/runtime';
+import { ConfigError } from '@ml/config';
+import { quoteAddresses, type SyntaxFault, syntaxFaults } from '@ml/config/internal';
+import { errorMessage } from '@ml/runtime';
+import { isRecord } from '@ml/runtime/internal';
 import { LineCounter, parseAllDocuments, parseDocument } from 'yaml';
 import type { ProductFacts } from './facts.ts';
 import { PRODUCTS, recognise } from './product.ts';

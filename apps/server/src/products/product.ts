@@ -1,4 +1,4 @@
-import { parseDuration } from '@ml/config';
+import { parseDuration } from '@ml/config/internal';
 import type { GossipSettings, SettingSource } from '../contract/schema/cluster.ts';
 import type {
   ProductFacts,

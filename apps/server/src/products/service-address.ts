@@ -1,4 +1,4 @@
-import { parseIp } from '@ml/transport';
+import { parseIp } from '@ml/transport/internal';
 
 /** Where DNS lists some pods. */
 export interface PodSource {

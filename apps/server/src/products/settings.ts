@@ -1,5 +1,6 @@
-import { bool, ConfigError, parseDuration } from '@ml/config';
-import { isRecord } from '@ml/runtime';
+import { bool, ConfigError } from '@ml/config';
+import { parseDuration } from '@ml/config/internal';
+import { isRecord } from '@ml/runtime/internal';
 import type { Place, Settings } from './facts.ts';
 
 /** A value of a product's configuration, and the flag or YAML path that holds it. */

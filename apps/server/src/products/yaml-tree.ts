@@ -1,4 +1,4 @@
-import { isRecord } from '@ml/runtime';
+import { isRecord } from '@ml/runtime/internal';
 import { type Document, isAlias, isMap, isNode, isScalar, isSeq, type YAMLMap } from 'yaml';
 
 /** Values of a document with its aliases expanded. A file at the size limit has about half as many without any. */

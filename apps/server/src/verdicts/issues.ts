@@ -1,5 +1,5 @@
 import { readinessOf } from '@ml/kv/internal';
-import { formatAddress } from '@ml/transport';
+import { formatAddress } from '@ml/transport/internal';
 import { groupBy } from '../contract/group-by.ts';
 import type { Issue } from '../contract/schema/cluster.ts';
 import {

@@ -1,5 +1,5 @@
 import type { InstanceDesc } from '@ml/ring';
-import type { RingInspection } from '@ml/ring/page';
+import type { RingInspection } from '@ml/ring/internal/page';
 import type { PartitionRing } from '@ml/ring/partition';
 import type { PartitionView } from '../contract/schema/cluster.ts';
 import type { ReadStates, Voters } from '../products/facts.ts';

@@ -1,4 +1,5 @@
-import { concatBytes, encodeUtf8, fnv1, fnv1a } from '@ml/wire';
+import { encodeUtf8, fnv1, fnv1a } from '@ml/wire';
+import { concatBytes } from '@ml/wire/internal';
 import { ProblemError } from '../contract/problem.ts';
 import type { KeyHash } from '../contract/schema/owners.ts';
 

@@ -1,4 +1,4 @@
-import { formatAddress } from '@ml/transport';
+import { formatAddress } from '@ml/transport/internal';
 import type { MemberView } from '../contract/schema/instances.ts';
 import { httpAddressOf } from '../member/shared-settings.ts';
 import type { ClusterWatch } from '../watch/cluster-watch.ts';

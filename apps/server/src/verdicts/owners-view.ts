@@ -1,4 +1,4 @@
-import type { RingInspection } from '@ml/ring/page';
+import type { RingInspection } from '@ml/ring/internal/page';
 import type { PartitionRing } from '@ml/ring/partition';
 import { ProblemError } from '../contract/problem.ts';
 import type {

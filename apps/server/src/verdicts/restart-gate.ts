@@ -1,5 +1,5 @@
 import { nearestIds } from '@ml/ring/model';
-import { assertNever } from '@ml/runtime';
+import { assertNever } from '@ml/runtime/internal';
 import { ProblemError, type ProblemInit } from '../contract/problem.ts';
 import type { SafeToRestart } from '../contract/schema/restart.ts';
 import type { AskReady } from '../watch/ready-probe.ts';

@@ -1,4 +1,4 @@
-import { formatAddress } from '@ml/transport';
+import { formatAddress } from '@ml/transport/internal';
 import { ProblemError } from '../contract/problem.ts';
 import type { SafeToRestart } from '../contract/schema/restart.ts';
 import { STATELESS } from '../products/components.ts';

@@ -1,4 +1,4 @@
-import type { MemberReport, Survey } from '@ml/cluster/core';
+import type { MemberReport, Survey } from '@ml/cluster/internal';
 import { groupBy } from '../contract/group-by.ts';
 import type {
   ServiceFinding,

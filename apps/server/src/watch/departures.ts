@@ -1,5 +1,5 @@
 import { InstanceDesc, RingDesc } from '@ml/ring/model';
-import { BoundedMap } from '@ml/runtime';
+import { BoundedMap } from '@ml/runtime/internal';
 
 /** An instance that has left its ring. */
 export interface Departure {

@@ -1,4 +1,4 @@
-import { canonicalIp } from '@ml/transport';
+import { canonicalIp } from '@ml/transport/internal';
 import type { RingKnowledge } from '../config/ring-knowledge.ts';
 import { groupBy } from '../contract/group-by.ts';
 import { componentsOfPod } from '../products/components.ts';

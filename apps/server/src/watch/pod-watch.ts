@@ -1,6 +1,7 @@
 import type { Resolver } from '@ml/dns-discovery';
-import { errorMessage, type Runtime, timeoutSignal } from '@ml/runtime';
-import { parseIp } from '@ml/transport';
+import { errorMessage, type Runtime } from '@ml/runtime';
+import { timeoutSignal } from '@ml/runtime/internal';
+import { parseIp } from '@ml/transport/internal';
 import type { ServiceFacts } from '../products/facts.ts';
 import type { HttpEndpoint } from '../products/product.ts';
 import type { PodSource } from '../products/service-address.ts';

@@ -1,5 +1,5 @@
 import type { MemberlistKv } from '@ml/kv';
-import { formatAddress } from '@ml/transport';
+import { formatAddress } from '@ml/transport/internal';
 import { isProducts } from '../member/shared-settings.ts';
 import type { MemberProbes } from './member-probes.ts';
 import type { Member } from './member-snapshots.ts';

@@ -1,5 +1,5 @@
 import { printable } from '@ml/runtime/internal';
-import { formatAddress } from '@ml/transport';
+import { formatAddress } from '@ml/transport/internal';
 import type { HttpEndpoint } from '../products/product.ts';
 
 /** How often each pod is asked. */

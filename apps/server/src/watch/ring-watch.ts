@@ -1,5 +1,5 @@
+import { RingHistory, RingInspection } from '@ml/ring/internal/page';
 import { type InstanceDesc, RingDesc } from '@ml/ring/model';
-import { RingHistory, RingInspection } from '@ml/ring/page';
 import type { Clock } from '@ml/runtime';
 import { OPERATIONS, STRATEGIES } from '../contract/operations.ts';
 import { Departures } from './departures.ts';

@@ -1,5 +1,5 @@
+import { journalChanges, RingInspection } from '@ml/ring/internal/page';
 import { RingDesc } from '@ml/ring/model';
-import { journalChanges, RingInspection } from '@ml/ring/page';
 import { partitionRingCodec } from '@ml/ring/partition';
 import { observedRingsOf, ownRingOf, type RingFlags } from '../config/flags/ring.ts';
 import type { RingKnowledge } from '../config/ring-knowledge.ts';

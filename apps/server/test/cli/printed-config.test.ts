@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { describeOptions, renderYaml } from '@ml/config';
+import { describeOptions, renderYaml } from '@ml/config/internal';
 import { afterAll, describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { readCommand } from '../../src/cli/command.ts';

@@ -1,7 +1,8 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { describeOptions, loadConfig, renderYaml } from '@ml/config';
+import { loadConfig } from '@ml/config';
+import { describeOptions, renderYaml } from '@ml/config/internal';
 import { afterAll, describe, expect, test } from 'vitest';
 import {
   type Loaded,

@@ -1,4 +1,4 @@
-import { resolveConfig } from '@ml/config';
+import { resolveConfig } from '@ml/config/internal';
 import type { JoinFailure } from '@ml/kv';
 import { recordingLogger } from '@ml/runtime';
 import { VirtualRuntime } from '@ml/runtime/virtual';

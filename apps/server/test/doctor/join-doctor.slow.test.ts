@@ -1,6 +1,7 @@
 import { DnsProvider } from '@ml/dns-discovery';
 import { createMemberlist, gossipPresets } from '@ml/gossip';
-import { DialError, formatAddress, parseIp, type Transport } from '@ml/transport';
+import { DialError, type Transport } from '@ml/transport';
+import { formatAddress, parseIp } from '@ml/transport/internal';
 import { describe, expect, test } from 'vitest';
 import type { Diagnosis } from '../../src/doctor/diagnosis.ts';
 import { DialBack } from '../../src/doctor/dial-back.ts';

@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
-import { loadConfig, resolveConfig } from '@ml/config';
-import { joinEntries } from '@ml/dns-discovery';
+import { loadConfig } from '@ml/config';
+import { resolveConfig } from '@ml/config/internal';
+import { joinEntries } from '@ml/dns-discovery/internal';
 import { describe, expect, test } from 'vitest';
 import { ringSection } from '../../src/config/flags/ring.ts';
 import { memberlistKvSection } from '../../src/config/flags/store.ts';

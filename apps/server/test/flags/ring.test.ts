@@ -1,4 +1,5 @@
-import { defaultsOf, loadConfig } from '@ml/config';
+import { loadConfig } from '@ml/config';
+import { defaultsOf } from '@ml/config/internal';
 import { hashKey } from '@ml/ring';
 import { describe, expect, test } from 'vitest';
 import { afterCrash } from '../../src/config/flags/after-crash.ts';

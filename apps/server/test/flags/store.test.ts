@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
-import { defaultsOf, describeOptions, loadConfig, resolveConfig } from '@ml/config';
+import { loadConfig } from '@ml/config';
+import { defaultsOf, describeOptions, resolveConfig } from '@ml/config/internal';
 import { gossipPresets } from '@ml/gossip';
 import { memberlistKvDefaults } from '@ml/kv/internal';
 import { describe, expect, test } from 'vitest';

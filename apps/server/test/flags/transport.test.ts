@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import { defaultsOf, describeOptions } from '@ml/config';
+import { defaultsOf, describeOptions } from '@ml/config/internal';
 import { expect, test } from 'vitest';
 import { tcpTransportSection } from '../../src/config/flags/transport.ts';
 

@@ -1,4 +1,4 @@
-import { resolveConfig } from '@ml/config';
+import { resolveConfig } from '@ml/config/internal';
 import { type LogLine, recordingLogger } from '@ml/runtime';
 import { expect, test, vi } from 'vitest';
 import { runDoctor } from '../../src/cli/doctor.ts';

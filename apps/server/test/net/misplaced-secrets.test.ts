@@ -1,7 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { inspect } from 'node:util';
 import { joinCluster } from '@ml/cluster';
-import { describeOptions, loadConfig, renderYaml } from '@ml/config';
+import { loadConfig } from '@ml/config';
+import { describeOptions, renderYaml } from '@ml/config/internal';
 import { joinMemberlist } from '@ml/gossip/node';
 import { joinKv } from '@ml/kv/node';
 import { recordingLogger } from '@ml/runtime';

@@ -3,7 +3,7 @@ import { mkdtempSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join as joinPath } from 'node:path';
-import { resolveConfig } from '@ml/config';
+import { resolveConfig } from '@ml/config/internal';
 import { jsonLww } from '@ml/kv';
 import { joinKv } from '@ml/kv/node';
 import { silentLogger } from '@ml/runtime';

@@ -1,4 +1,5 @@
-import { type PartialConfig, resolveConfig } from '@ml/config';
+import type { PartialConfig } from '@ml/config';
+import { resolveConfig } from '@ml/config/internal';
 import { StaticResolver } from '@ml/dns-discovery/testing';
 import type { MemberlistKv } from '@ml/kv';
 import { type MemoryMetrics, memoryMetrics } from '@ml/metrics';

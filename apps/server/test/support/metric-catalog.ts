@@ -1,7 +1,9 @@
 import { fileURLToPath } from 'node:url';
-import { type PartialConfig, resolveConfig } from '@ml/config';
+import type { PartialConfig } from '@ml/config';
+import { resolveConfig } from '@ml/config/internal';
 import { StaticResolver } from '@ml/dns-discovery/testing';
-import { type CatalogEntry, catalog, noMetrics } from '@ml/metrics';
+import { noMetrics } from '@ml/metrics';
+import { type CatalogEntry, catalog } from '@ml/metrics/internal';
 import { nodeRuntime } from '@ml/runtime/node';
 import { createTcpTransport } from '@ml/transport/node';
 import { tcpTransportOptions } from '../../src/config/flags/cluster.ts';

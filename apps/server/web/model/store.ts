@@ -1,4 +1,4 @@
-import { isRecord } from '@ml/runtime';
+import { isRecord } from '@ml/runtime/internal';
 import type { StoreValue } from '../../src/contract/schema/store.ts';
 
 /** By their numbers in dskit's protobuf messages. */

@@ -1,5 +1,5 @@
+import type { RingInspection } from '@ml/ring/internal/page';
 import { RingDesc } from '@ml/ring/model';
-import type { RingInspection } from '@ml/ring/page';
 import { PartitionRing, PartitionRingDesc } from '@ml/ring/partition';
 import {
   inspect,

@@ -1,4 +1,4 @@
-import { defaultsOf } from '@ml/config';
+import { defaultsOf } from '@ml/config/internal';
 import { SimUsageError } from '../errors.ts';
 import type { Conditions } from '../studies/advise/conditions.ts';
 import { DEFAULT_SETTINGS, type Settings, settingsOf, valuesOf } from '../studies/advise/knobs.ts';

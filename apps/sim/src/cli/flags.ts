@@ -1,5 +1,6 @@
 import { type ParseArgsConfig, parseArgs } from 'node:util';
-import { errorMessage, nearest } from '@ml/runtime';
+import { errorMessage } from '@ml/runtime';
+import { nearest } from '@ml/runtime/internal';
 import type * as z from 'zod';
 import { SimUsageError } from '../errors.ts';
 import { byteAmount, duration, share } from '../values.ts';

@@ -1,6 +1,7 @@
 import { createReadStream } from 'node:fs';
 import { decodeFile } from '@ml/config';
-import { errorCode, errorMessage } from '@ml/runtime';
+import { errorMessage } from '@ml/runtime';
+import { errorCode } from '@ml/runtime/internal';
 import { SimUsageError } from '../errors.ts';
 import { seconds } from '../format.ts';
 import type { KnownCluster } from '../studies/advise/known-cluster.ts';

@@ -1,5 +1,6 @@
 import { readFileSync, statSync } from 'node:fs';
-import { decodeFile, syntaxFaults } from '@ml/config';
+import { decodeFile } from '@ml/config';
+import { syntaxFaults } from '@ml/config/internal';
 import { errorMessage, MlError } from '@ml/runtime';
 import { LineCounter, parseDocument } from 'yaml';
 import { SimUsageError } from '../errors.ts';

@@ -1,6 +1,6 @@
 import { availableParallelism } from 'node:os';
 import { dirname, join } from 'node:path';
-import { defaultsOf } from '@ml/config';
+import { defaultsOf } from '@ml/config/internal';
 import { SimUsageError } from '../errors.ts';
 import { withMeasuredVersion } from '../node-measured-version.ts';
 import type { Conditions } from '../studies/advise/conditions.ts';

@@ -1,4 +1,4 @@
-import { isRecord } from '@ml/runtime';
+import { isRecord } from '@ml/runtime/internal';
 import { seconds } from '../format.ts';
 import type { Latency } from './link-text.ts';
 import type { TimelineEntry } from './timeline.ts';

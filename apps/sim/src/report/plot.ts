@@ -1,5 +1,4 @@
-import { checkOptions } from '@ml/runtime';
-import { escapeHtml } from '@ml/runtime/internal';
+import { checkOptions, escapeHtml } from '@ml/runtime/internal';
 import { scaleLinear } from 'd3-scale';
 import * as svg from './svg.ts';
 

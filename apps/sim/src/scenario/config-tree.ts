@@ -1,5 +1,6 @@
-import { defaultsOf, loadConfig } from '@ml/config';
-import { isRecord } from '@ml/runtime';
+import { loadConfig } from '@ml/config';
+import { defaultsOf } from '@ml/config/internal';
+import { isRecord } from '@ml/runtime/internal';
 import { idleClassicFlags, withRingDefaults } from '@ml/server/flags';
 import { overlaid, type SimConfig, simSection } from '../world/servers/config.ts';
 

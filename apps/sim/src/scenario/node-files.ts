@@ -1,7 +1,8 @@
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { basename, dirname, resolve } from 'node:path';
 import { decodeFile } from '@ml/config';
-import { errorMessage, nearest } from '@ml/runtime';
+import { errorMessage } from '@ml/runtime';
+import { nearest } from '@ml/runtime/internal';
 import { SimUsageError } from '../errors.ts';
 
 const BUILT_INS = new URL('../../scenarios/', import.meta.url);

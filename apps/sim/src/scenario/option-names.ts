@@ -1,5 +1,5 @@
 // An option of ml-server has a YAML path and a flag. Scenarios, --set and --vary take both.
-import { describeOptions } from '@ml/config';
+import { describeOptions } from '@ml/config/internal';
 import { overlaid, simSection } from '../world/servers/config.ts';
 import { type ConfigTree, leavesOf, withValue } from './config-tree.ts';
 

@@ -1,4 +1,5 @@
-import { errorMessage, isRecord } from '@ml/runtime';
+import { errorMessage } from '@ml/runtime';
+import { isRecord } from '@ml/runtime/internal';
 import { parse } from 'yaml';
 import { SimUsageError } from '../errors.ts';
 import { overlaid } from '../world/servers/config.ts';

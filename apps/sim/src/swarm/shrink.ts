@@ -1,4 +1,4 @@
-import { parseDuration } from '@ml/config';
+import { parseDuration } from '@ml/config/internal';
 import type { PlannedFault, SwarmPlan } from './plan.ts';
 import { runPlan, type SwarmFailure, type SwarmOptions } from './run.ts';
 

@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { describeOptions } from '@ml/config';
+import { describeOptions } from '@ml/config/internal';
 import { afterAll, expect, test } from 'vitest';
 import { serverSection } from '../../../server/src/config/server-config.ts';
 import { YAML_PATHS } from '../../src/scenario/option-names.ts';

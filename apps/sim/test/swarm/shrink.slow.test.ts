@@ -1,4 +1,4 @@
-import { parseDuration } from '@ml/config';
+import { parseDuration } from '@ml/config/internal';
 import { expect, test } from 'vitest';
 import { SimUsageError } from '../../src/errors.ts';
 import { drawPlan } from '../../src/swarm/plan.ts';

@@ -1,4 +1,4 @@
-import { kindOf } from '@ml/runtime';
+import { kindOf } from '@ml/runtime/internal';
 import type { SessionData } from 'express-session';
 import { synchronous } from '../arguments.ts';
 import { ClusterOptionsError } from '../errors.ts';

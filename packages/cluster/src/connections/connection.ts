@@ -1,5 +1,5 @@
 import type { Runtime } from '@ml/runtime';
-import { closeStream } from '@ml/transport';
+import { closeStream } from '@ml/transport/internal';
 import type { Health } from '../liveness/health.ts';
 import { afterPoll } from '../liveness/timers.ts';
 import type { Dialled } from './dial.ts';

@@ -1,12 +1,13 @@
-import { onAbort, type Runtime, TimeoutError } from '@ml/runtime';
+import { type Runtime, TimeoutError } from '@ml/runtime';
+import { onAbort } from '@ml/runtime/internal';
 import {
   type Address,
-  closeStream,
   DialError,
   type Stream,
   type Transport,
   type DialOptions as TransportDialOptions,
 } from '@ml/transport';
+import { closeStream } from '@ml/transport/internal';
 import { MAX_HANG_TIMEOUT_MS } from '../liveness/core/timing.ts';
 import type { DialResult, Endpoint } from '../members/endpoint.ts';
 import { FRAME, FrameReader, partsOf, valueFrame } from './frames.ts';

@@ -1,5 +1,6 @@
 import type { Runtime, Timer } from '@ml/runtime';
-import { closeStream, formatAddress, type Stream } from '@ml/transport';
+import type { Stream } from '@ml/transport';
+import { closeStream, formatAddress } from '@ml/transport/internal';
 import { FrameReader, type ReceivedFrame } from './frames.ts';
 
 /** The connection over which another member sends to this one. */

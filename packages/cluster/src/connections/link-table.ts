@@ -1,4 +1,5 @@
-import { type Address, formatAddress } from '@ml/transport';
+import type { Address } from '@ml/transport';
+import { formatAddress } from '@ml/transport/internal';
 import type { PeerLink } from './peer-link.ts';
 
 /** The links to other processes, by name and by address. */

@@ -3,11 +3,11 @@ import type { Clock } from '@ml/runtime';
 import {
   type Address,
   DialError,
-  formatAddress,
   type Stream,
   type Transport,
   type TransportHandler,
 } from '@ml/transport';
+import { formatAddress } from '@ml/transport/internal';
 
 const HOST = '127.0.0.1';
 const MAX_PACKET_BYTES = 10 * 1024 * 1024;

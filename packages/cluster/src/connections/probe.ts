@@ -1,5 +1,7 @@
-import { errorCode, type Logger, onAbort } from '@ml/runtime';
-import { type Address, closeStream, DialError, type Transport } from '@ml/transport';
+import type { Logger } from '@ml/runtime';
+import { errorCode, onAbort } from '@ml/runtime/internal';
+import { type Address, DialError, type Transport } from '@ml/transport';
+import { closeStream } from '@ml/transport/internal';
 import type { ProbeResult } from '../liveness/core/messages.ts';
 
 export interface ProbeOptions {

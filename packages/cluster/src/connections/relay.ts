@@ -1,5 +1,6 @@
 import type { Runtime } from '@ml/runtime';
-import { type Address, closeStream, type Stream, type Transport } from '@ml/transport';
+import type { Address, Stream, Transport } from '@ml/transport';
+import { closeStream } from '@ml/transport/internal';
 import { MAX_HANG_TIMEOUT_MS } from '../liveness/core/timing.ts';
 import { withConnectLimit } from './dial.ts';
 import { welcomeFrame } from './receiver.ts';

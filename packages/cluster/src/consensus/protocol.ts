@@ -1,4 +1,4 @@
-import { isRecord } from '@ml/runtime';
+import { isRecord } from '@ml/runtime/internal';
 import {
   type Check,
   finite,

@@ -1,4 +1,4 @@
-import { errorCode } from '@ml/runtime';
+import { errorCode } from '@ml/runtime/internal';
 import { encodeUtf8 } from '@ml/wire';
 import { type Claim, keyOf, type Report, type Run } from '../jobs/core/run.ts';
 import type { JobStore, Scope } from '../jobs/store.ts';

@@ -1,6 +1,6 @@
 import { Buffer } from 'node:buffer';
 import { createCipheriv, createDecipheriv, createHmac, randomBytes } from 'node:crypto';
-import { BoundedMap } from '@ml/runtime';
+import { BoundedMap } from '@ml/runtime/internal';
 
 const CIPHER = 'aes-256-gcm';
 const SALT_BYTES = 16;

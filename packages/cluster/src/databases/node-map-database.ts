@@ -1,5 +1,5 @@
 import type { Buffer } from 'node:buffer';
-import { PLAINTEXT } from '@ml/transport/node';
+import { PLAINTEXT } from '@ml/transport/internal/node';
 import { rankOf } from '../maps/core/item.ts';
 import {
   type Generation,

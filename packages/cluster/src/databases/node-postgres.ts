@@ -1,5 +1,5 @@
 import { Buffer } from 'node:buffer';
-import { errorCode, isRecord } from '@ml/runtime';
+import { errorCode, isRecord } from '@ml/runtime/internal';
 import type { Database, Schema, Values } from './database.ts';
 
 /** The part of a `pg` `Pool` that `postgresStore` uses. */

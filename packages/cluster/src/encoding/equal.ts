@@ -1,5 +1,5 @@
-import { isRecord } from '@ml/runtime';
-import { sameBytes } from '@ml/wire';
+import { isRecord } from '@ml/runtime/internal';
+import { sameBytes } from '@ml/wire/internal';
 
 /** Deep equality of what a message can hold. */
 export function isEqual(one: unknown, other: unknown): boolean {

@@ -1,4 +1,4 @@
-import { isRecord } from '@ml/runtime';
+import { isRecord } from '@ml/runtime/internal';
 
 /** Whether a value from another process has the expected type. */
 export type Check = (value: unknown) => boolean;

@@ -1,6 +1,6 @@
 import type { Member } from '@ml/gossip';
-import { isRecord } from '@ml/runtime';
-import { formatAddress } from '@ml/transport';
+import { isRecord } from '@ml/runtime/internal';
+import { formatAddress } from '@ml/transport/internal';
 import type { BrokenLink } from '../connections/message-transport.ts';
 import { clusterMember } from '../members/roster.ts';
 import type { ReportedMap } from '../peers/feature.ts';

@@ -1,4 +1,5 @@
-import { LimitedLog, type Runtime } from '@ml/runtime';
+import type { Runtime } from '@ml/runtime';
+import { LimitedLog } from '@ml/runtime/internal';
 import type { Job } from './execution.ts';
 import type { AnyOnceOptions, JobContext } from './types.ts';
 

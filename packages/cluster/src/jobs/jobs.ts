@@ -1,4 +1,4 @@
-import { onAbort } from '@ml/runtime';
+import { onAbort } from '@ml/runtime/internal';
 import { ClusterOptionsError } from '../errors.ts';
 import type { FeatureContext } from '../peers/context.ts';
 import type { Feature, HandoverTime, Problems } from '../peers/feature.ts';

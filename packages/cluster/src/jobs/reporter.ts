@@ -1,5 +1,6 @@
 import type { Counter, Gauge } from '@ml/metrics';
-import { type Clock, LimitedLog, type Logger } from '@ml/runtime';
+import type { Clock, Logger } from '@ml/runtime';
+import { LimitedLog } from '@ml/runtime/internal';
 import { CLOCK_SKEW_MS } from '../consensus/core/configuration.ts';
 import type { FeatureContext } from '../peers/context.ts';
 import { isComplete, isSuccess, type Run, type RunId } from './core/run.ts';

@@ -1,4 +1,4 @@
-import { Mailbox, onAbort } from '@ml/runtime';
+import { Mailbox, onAbort } from '@ml/runtime/internal';
 import type { MapChange } from './cluster-map.ts';
 import type { Item } from './core/item.ts';
 

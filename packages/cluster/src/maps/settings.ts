@@ -1,4 +1,5 @@
-import { type Optional, type OptionRules, optionRules, withoutUndefined } from '@ml/runtime';
+import type { Optional } from '@ml/runtime';
+import { type OptionRules, optionRules, withoutUndefined } from '@ml/runtime/internal';
 import { checkRules, MAX_TTL_MS } from '../arguments.ts';
 
 const MIB = 1024 * 1024;

@@ -1,4 +1,4 @@
-import { optionRules } from '@ml/runtime';
+import { optionRules } from '@ml/runtime/internal';
 import { checkStopOptions } from '../arguments.ts';
 
 /** As long as a request may take by default, so that no such caller is still waiting afterwards. */

@@ -1,4 +1,5 @@
-import { type Optional, type OptionRules, optionRules, withoutUndefined } from '@ml/runtime';
+import type { Optional } from '@ml/runtime';
+import { type OptionRules, optionRules, withoutUndefined } from '@ml/runtime/internal';
 import { checkRules } from '../arguments.ts';
 import { Headroom, type Heap } from './headroom.ts';
 

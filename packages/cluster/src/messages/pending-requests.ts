@@ -1,4 +1,5 @@
-import { abortReason, onAbort, type Runtime, TimeoutError, type Timer } from '@ml/runtime';
+import { type Runtime, TimeoutError, type Timer } from '@ml/runtime';
+import { abortReason, onAbort } from '@ml/runtime/internal';
 import { MemberGoneError } from '../errors.ts';
 import type { TimeoutClock } from '../liveness/timers.ts';
 import type { FeatureRequestOptions } from './messages.ts';

@@ -1,4 +1,4 @@
-import { kindOf } from '@ml/runtime';
+import { kindOf } from '@ml/runtime/internal';
 import {
   describeIssues,
   isStandardSchema,

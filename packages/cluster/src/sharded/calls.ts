@@ -1,4 +1,5 @@
-import { onAbort, type Timer } from '@ml/runtime';
+import type { Timer } from '@ml/runtime';
+import { onAbort } from '@ml/runtime/internal';
 import type { FeatureContext } from '../peers/context.ts';
 import type { Call } from './core/completions.ts';
 import { valueBytes } from './core/value.ts';

@@ -1,4 +1,5 @@
-import { errorMessage, isRecord } from '@ml/runtime';
+import { errorMessage } from '@ml/runtime';
+import { isRecord } from '@ml/runtime/internal';
 import { MapLimitError, MapValueError, OverloadedError, quoted } from '../errors.ts';
 import { Calls } from './calls.ts';
 import type { Count, Increment, Operation, SetOperation } from './core/operation.ts';

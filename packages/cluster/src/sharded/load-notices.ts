@@ -1,4 +1,4 @@
-import { BoundedMap } from '@ml/runtime';
+import { BoundedMap } from '@ml/runtime/internal';
 import type { ShardParts } from './backups.ts';
 import { listOf, topicOf } from './protocol.ts';
 

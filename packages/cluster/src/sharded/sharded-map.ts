@@ -1,4 +1,4 @@
-import { kindOf, type OptionRules, optionRules } from '@ml/runtime';
+import { kindOf, type OptionRules, optionRules } from '@ml/runtime/internal';
 import { checkKey, checkRules, MAX_BYTES_RULE, TIMEOUT_RULE, TTL_RULE } from '../arguments.ts';
 import {
   describeIssues,

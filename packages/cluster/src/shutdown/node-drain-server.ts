@@ -1,6 +1,7 @@
 import type { Server, ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
-import { isRecord, onAbort, type Runtime, sleep } from '@ml/runtime';
+import { type Runtime, sleep } from '@ml/runtime';
+import { isRecord, onAbort } from '@ml/runtime/internal';
 import type { DrainableServer } from './drainable-server.ts';
 
 /**

@@ -5,7 +5,7 @@ import { nodeResolver } from '@ml/dns-discovery/node';
 import { nodeRuntime } from '@ml/runtime/node';
 import { listen } from '@ml/transport/node';
 import { expect, test, vi } from 'vitest';
-import { observeCluster } from '../../src/core.ts';
+import { observeCluster } from '../../src/health/observer.ts';
 import { type Cluster, type JoinClusterOptions, joinCluster } from '../../src/index.ts';
 
 const newSecret = (): string => randomBytes(32).toString('hex');

@@ -3,9 +3,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { VirtualRuntime } from '@ml/runtime/virtual';
 import { describe, expect, test } from 'vitest';
-import { DnsQueryError, parseSpec } from '../../src/index.ts';
+import { DnsQueryError } from '../../src/index.ts';
 import { lookup } from '../../src/lookup.ts';
 import { nodeResolver } from '../../src/node.ts';
+import { parseSpec } from '../../src/spec.ts';
 import {
   type Answer,
   a,

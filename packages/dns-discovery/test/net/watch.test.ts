@@ -1,8 +1,9 @@
 import { silentLogger } from '@ml/runtime';
 import { nodeRuntime } from '@ml/runtime/node';
 import { expect, onTestFinished, test } from 'vitest';
-import { DEFAULT_KEEP_LAST_GOOD_MS, DnsProvider } from '../../src/index.ts';
+import { DnsProvider } from '../../src/index.ts';
 import { nodeResolver } from '../../src/node.ts';
+import { DEFAULT_KEEP_LAST_GOOD_MS } from '../../src/provider.ts';
 import { dnsServer, RCODE, TYPE } from '../support/dns-server.ts';
 
 const ADDRESSES = { A: '10.0.0.1:80', AAAA: '[fd00::1]:80' };

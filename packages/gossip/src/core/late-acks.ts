@@ -1,4 +1,4 @@
-import { BoundedMap } from '@ml/runtime';
+import { BoundedMap } from '@ml/runtime/internal';
 import type { MemberEntry } from './member-table.ts';
 import { isGone } from './precedence.ts';
 import type { TimerRow, TimerTable } from './timer-table.ts';

@@ -1,12 +1,6 @@
-import {
-  type Address,
-  formatAddress,
-  type IpNetwork,
-  networkContains,
-  parseIp,
-  parseNetwork,
-} from '@ml/transport';
-import { concatBytes, encodeZoneMeta, sameBytes } from '@ml/wire';
+import type { Address, IpNetwork } from '@ml/transport';
+import { formatAddress, networkContains, parseIp, parseNetwork } from '@ml/transport/internal';
+import { concatBytes, encodeZoneMeta, sameBytes } from '@ml/wire/internal';
 import { MetaTooLongError } from '../errors.ts';
 import type { Accusation, Member, MemberEvent, SuspicionReason } from '../events.ts';
 import {

@@ -1,4 +1,4 @@
-import { formatAddress } from '@ml/transport';
+import { formatAddress } from '@ml/transport/internal';
 import { buildPackets, encodeMessage, labelOverhead } from '../wire/index.ts';
 import type { CoreContext } from './context.ts';
 import type { Identity } from './identity.ts';

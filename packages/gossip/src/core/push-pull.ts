@@ -1,4 +1,5 @@
-import { type Address, formatAddress } from '@ml/transport';
+import type { Address } from '@ml/transport';
+import { formatAddress } from '@ml/transport/internal';
 import type { Member, MemberState } from '../events.ts';
 import { type Alive, NODE_STATE, type PushPull, type PushPullRecord } from '../wire/index.ts';
 import type { CoreContext } from './context.ts';

@@ -1,4 +1,5 @@
-import { type Address, formatAddress } from '@ml/transport';
+import type { Address } from '@ml/transport';
+import { formatAddress } from '@ml/transport/internal';
 import { encodeMessage } from '../wire/index.ts';
 import { AddressConflict } from './address-conflict.ts';
 import type { CoreContext } from './context.ts';

@@ -1,4 +1,5 @@
-import { type Address, formatAddress, formatIp } from '@ml/transport';
+import type { Address } from '@ml/transport';
+import { formatAddress, formatIp } from '@ml/transport/internal';
 import type { Ack, IndirectPing, Ping } from '../wire/index.ts';
 import type { CoreContext } from './context.ts';
 import type { Outbox } from './outbox.ts';

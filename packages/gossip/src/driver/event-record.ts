@@ -1,5 +1,6 @@
-import { assertNever, type LimitedLog, type Logger } from '@ml/runtime';
-import { formatAddress } from '@ml/transport';
+import type { Logger } from '@ml/runtime';
+import { assertNever, type LimitedLog } from '@ml/runtime/internal';
+import { formatAddress } from '@ml/transport/internal';
 import type { MemberEvent } from '../events.ts';
 import type { GossipMetrics } from '../metrics.ts';
 

@@ -1,6 +1,7 @@
 import type { Runtime } from '@ml/runtime';
 import { unfakedTimers } from '@ml/runtime/internal';
-import { type Address, formatAddress } from '@ml/transport';
+import type { Address } from '@ml/transport';
+import { formatAddress } from '@ml/transport/internal';
 import type { Exchanges } from '../streams/exchanges.ts';
 
 /** Further broadcasts to that member are dropped, as packets would be. */

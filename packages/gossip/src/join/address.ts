@@ -1,6 +1,6 @@
-import { isDynamic, joinEntries, parseSpec } from '@ml/dns-discovery';
+import { isDynamic, joinEntries, parseSpec } from '@ml/dns-discovery/internal';
 import { errorMessage } from '@ml/runtime';
-import { isLoopback, parseIp } from '@ml/transport';
+import { isLoopback, parseIp } from '@ml/transport/internal';
 import { JoinAddressError } from '../errors.ts';
 
 /** Without the option `port`, `listen` takes the first free one from here on. */

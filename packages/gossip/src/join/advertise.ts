@@ -1,6 +1,7 @@
-import { isDynamic, joinEntries, parseSpec, type Resolver } from '@ml/dns-discovery';
+import type { Resolver } from '@ml/dns-discovery';
+import { isDynamic, joinEntries, parseSpec } from '@ml/dns-discovery/internal';
 import type { Runtime } from '@ml/runtime';
-import { formatAddress } from '@ml/transport';
+import { formatAddress } from '@ml/transport/internal';
 import { parseJoinAddress } from './address.ts';
 import { Seeds } from './seeds.ts';
 

@@ -1,12 +1,12 @@
+import type { Runtime } from '@ml/runtime';
 import {
   abortReason,
   LimitedLog,
   onAbort,
-  type Runtime,
   timeoutSignal,
   untilAborted,
-} from '@ml/runtime';
-import { formatAddress } from '@ml/transport';
+} from '@ml/runtime/internal';
+import { formatAddress } from '@ml/transport/internal';
 import type { Memberlist } from '../api.ts';
 import type { MemberEvent } from '../events.ts';
 import { ATTEMPT_DELAY_MS } from './join-addresses.ts';

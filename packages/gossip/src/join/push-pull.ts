@@ -1,5 +1,5 @@
 import { type Runtime, sleep } from '@ml/runtime';
-import { formatAddress } from '@ml/transport';
+import { formatAddress } from '@ml/transport/internal';
 import type { Memberlist } from '../api.ts';
 import type { Member } from '../events.ts';
 

@@ -1,4 +1,5 @@
-import { isRecord, type Logger } from '@ml/runtime';
+import type { Logger } from '@ml/runtime';
+import { isRecord } from '@ml/runtime/internal';
 import type { SpreadOptions } from '../api.ts';
 import { PERSISTENT_PROTOCOL_MIN } from '../core/identity.ts';
 import type { WaitLimits } from '../driver/driver.ts';

@@ -1,5 +1,5 @@
-import { checkOptions } from '@ml/runtime';
-import { toBytes } from '@ml/wire';
+import { checkOptions } from '@ml/runtime/internal';
+import { toBytes } from '@ml/wire/internal';
 import { BroadcastQueue } from '../core/broadcast-queue.ts';
 
 const MIB = 1024 * 1024;

@@ -1,15 +1,11 @@
 import type { Resolver } from '@ml/dns-discovery';
 import type { PromRegistry, Registerer } from '@ml/metrics';
-import {
-  type LogOption,
-  type Optional,
-  type OptionNames,
-  optionRules,
-  throwIfAborted,
-} from '@ml/runtime';
+import { type LogOption, type Optional, throwIfAborted } from '@ml/runtime';
+import { type OptionNames, optionRules } from '@ml/runtime/internal';
 import { nodeRuntime } from '@ml/runtime/node';
 import type { Sender } from '@ml/transport';
-import { type ListenOptions, listenOptions } from '@ml/transport/node';
+import { listenOptions } from '@ml/transport/internal/node';
+import type { ListenOptions } from '@ml/transport/node';
 import type { Memberlist } from '../api.ts';
 import { GossipConfigError } from '../errors.ts';
 import type { Member } from '../events.ts';

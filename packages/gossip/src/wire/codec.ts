@@ -1,4 +1,4 @@
-import { assertNever } from '@ml/runtime';
+import { assertNever } from '@ml/runtime/internal';
 import { WireError } from '@ml/wire';
 import { DEFAULT_WIRE_LIMITS, type WireLimits } from './limits.ts';
 import { MESSAGE_CODE, type PacketMessage } from './message.ts';

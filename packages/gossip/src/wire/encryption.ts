@@ -2,7 +2,9 @@
  * memberlist's gossip encryption. A frame is a version byte, a nonce, the AES-GCM ciphertext and its tag. A packet is one
  * frame after the label header. On a stream, a type byte and a length precede it. G-70 G-71
  */
-import { concatBytes, WireError } from '@ml/wire';
+
+import { WireError } from '@ml/wire';
+import { concatBytes } from '@ml/wire/internal';
 import { type LabelCheck, labelHeader, readLabel } from './label.ts';
 import { MESSAGE_CODE } from './message.ts';
 

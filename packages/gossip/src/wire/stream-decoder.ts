@@ -1,4 +1,4 @@
-import { checkOptions } from '@ml/runtime';
+import { checkOptions } from '@ml/runtime/internal';
 import { WireError, type WireReason } from '@ml/wire';
 import { checkMessage, memberFault, wireError } from './check.ts';
 import { readCompressed } from './compress.ts';

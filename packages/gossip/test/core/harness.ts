@@ -1,6 +1,8 @@
 import { noMetrics } from '@ml/metrics';
-import { LimitedLog, recordingLogger, seededRandom } from '@ml/runtime';
-import { type Address, parseIp } from '@ml/transport';
+import { recordingLogger, seededRandom } from '@ml/runtime';
+import { LimitedLog } from '@ml/runtime/internal';
+import type { Address } from '@ml/transport';
+import { parseIp } from '@ml/transport/internal';
 import type { Effect } from '../../src/core/context.ts';
 import { GossipCore } from '../../src/core/core.ts';
 import type { Delegates } from '../../src/delegate.ts';

@@ -1,4 +1,4 @@
-import { encodeZoneMeta } from '@ml/wire';
+import { encodeZoneMeta } from '@ml/wire/internal';
 import { describe, expect, test } from 'vitest';
 import type { GossipConfig } from '../../src/settings/config.ts';
 import { alive, dead, Harness, left } from './harness.ts';

@@ -1,7 +1,7 @@
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
 import { recordingLogger } from '@ml/runtime';
-import { formatAddress } from '@ml/transport';
+import { formatAddress } from '@ml/transport/internal';
 import { expect, test, vi } from 'vitest';
 import { gossipPresets } from '../../src/index.ts';
 import { joinMemberlist } from '../../src/node.ts';

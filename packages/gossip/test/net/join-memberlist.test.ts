@@ -1,4 +1,4 @@
-import { formatAddress } from '@ml/transport';
+import { formatAddress } from '@ml/transport/internal';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { joinMemberlist } from '../../src/node.ts';
 

@@ -1,4 +1,5 @@
-import { lzwDecode, lzwEncode, WireError } from '@ml/wire';
+import { WireError } from '@ml/wire';
+import { lzwDecode, lzwEncode } from '@ml/wire/internal';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { fromHex, inputOf, toHex, vectors } from '../vectors/load.ts';

@@ -8,7 +8,7 @@ import {
   type StreamMessage,
   type StreamProgress,
 } from '@ml/gossip/wire';
-import { lzwEncode } from '@ml/wire';
+import { lzwEncode } from '@ml/wire/internal';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { fromHex, inputOf, toHex, type Vector, vector, vectors } from '../vectors/load.ts';

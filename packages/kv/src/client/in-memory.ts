@@ -1,4 +1,5 @@
-import { checkOptions, interruptible, Mailbox, synchronous, throwIfAborted } from '@ml/runtime';
+import { synchronous, throwIfAborted } from '@ml/runtime';
+import { checkOptions, interruptible, Mailbox } from '@ml/runtime/internal';
 import type { Codec } from '../codecs/codec.ts';
 import { CasConflictError } from '../errors.ts';
 import { checkKey } from '../store/key.ts';

@@ -1,5 +1,7 @@
-import { asRegisterer, type Histogram, type PromRegistry, type Registerer } from '@ml/metrics';
-import { type Clock, checkOptions, interruptible } from '@ml/runtime';
+import type { Histogram, PromRegistry, Registerer } from '@ml/metrics';
+import { asRegisterer } from '@ml/metrics/internal';
+import type { Clock } from '@ml/runtime';
+import { checkOptions, interruptible } from '@ml/runtime/internal';
 import { CasAbortedError } from '../errors.ts';
 import type { KvClient } from './client.ts';
 

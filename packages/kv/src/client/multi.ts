@@ -1,17 +1,7 @@
-import {
-  asRegisterer,
-  type Gauge,
-  noMetrics,
-  type PromRegistry,
-  type Registerer,
-} from '@ml/metrics';
-import {
-  checkOptions,
-  interruptible,
-  type Runtime,
-  throwIfAborted,
-  timeoutSignal,
-} from '@ml/runtime';
+import { type Gauge, noMetrics, type PromRegistry, type Registerer } from '@ml/metrics';
+import { asRegisterer } from '@ml/metrics/internal';
+import { type Runtime, throwIfAborted } from '@ml/runtime';
+import { checkOptions, interruptible, timeoutSignal } from '@ml/runtime/internal';
 import { KvOptionsError } from '../errors.ts';
 import type { KvClient } from './client.ts';
 

@@ -1,4 +1,5 @@
-import { Mailbox, throwIfAborted } from '@ml/runtime';
+import { throwIfAborted } from '@ml/runtime';
+import { Mailbox } from '@ml/runtime/internal';
 import type { Watcher } from '../store/watchers.ts';
 
 interface PrefixWatchOptions {

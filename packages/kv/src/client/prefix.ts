@@ -1,4 +1,4 @@
-import { interruptible } from '@ml/runtime';
+import { interruptible } from '@ml/runtime/internal';
 import type { KvClient } from './client.ts';
 
 /**

@@ -1,5 +1,7 @@
-import { checkOptions, errorMessage, MlError, optionRules, synchronous } from '@ml/runtime';
-import { sameBytes, snappyDecode, snappyEncode } from '@ml/wire';
+import { errorMessage, MlError, synchronous } from '@ml/runtime';
+import { checkOptions, optionRules } from '@ml/runtime/internal';
+import { snappyDecode, snappyEncode } from '@ml/wire';
+import { sameBytes } from '@ml/wire/internal';
 import { CodecError } from '../errors.ts';
 import type { Codec } from './codec.ts';
 

@@ -1,4 +1,4 @@
-import { isRecord } from '@ml/runtime';
+import { isRecord } from '@ml/runtime/internal';
 import { CodecError } from '../errors.ts';
 import type { Codec } from './codec.ts';
 import { type JsonObject, parseJsonObject } from './json-object.ts';

@@ -1,6 +1,6 @@
 import type { MemberEvent } from '@ml/gossip';
-import { assertNever } from '@ml/runtime';
-import { formatAddress } from '@ml/transport';
+import { assertNever } from '@ml/runtime/internal';
+import { formatAddress } from '@ml/transport/internal';
 import type { KvEvent } from './options.ts';
 
 /** Something that happened in the cluster, as this member saw it. */

@@ -1,4 +1,4 @@
-import { Deferred, untilAborted } from '@ml/runtime';
+import { Deferred, untilAborted } from '@ml/runtime/internal';
 import type { Availability } from '../client/store-client.ts';
 import { KvClosedError } from '../errors.ts';
 

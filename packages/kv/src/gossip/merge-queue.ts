@@ -1,5 +1,6 @@
-import { LimitedLog, type Runtime } from '@ml/runtime';
-import { sameBytes } from '@ml/wire';
+import type { Runtime } from '@ml/runtime';
+import { LimitedLog } from '@ml/runtime/internal';
+import { sameBytes } from '@ml/wire/internal';
 import type { KvMetrics } from '../metrics.ts';
 
 /** Memory that waiting messages may hold. */

@@ -1,4 +1,5 @@
-import { assertNever, errorMessage } from '@ml/runtime';
+import { errorMessage } from '@ml/runtime';
+import { assertNever } from '@ml/runtime/internal';
 import type { MemberlistKv } from './memberlist-kv.ts';
 
 /** The first step of joining that a member has not completed. */

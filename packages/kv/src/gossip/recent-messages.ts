@@ -1,5 +1,5 @@
 import type { Clock } from '@ml/runtime';
-import { sameBytes } from '@ml/wire';
+import { sameBytes } from '@ml/wire/internal';
 
 /** Members that start together also send their heartbeats together. */
 const MAX_MESSAGES = 128;

@@ -1,5 +1,6 @@
 import type { Member, Memberlist } from '@ml/gossip';
-import { Deferred, onAbort, type Random, type Runtime, timeoutSignal } from '@ml/runtime';
+import type { Random, Runtime } from '@ml/runtime';
+import { Deferred, onAbort, timeoutSignal } from '@ml/runtime/internal';
 import { splitPairs } from '../codecs/full-state.ts';
 import { decodeKeyValuePair, type KeyValuePair } from '../codecs/key-value-pair.ts';
 

@@ -1,4 +1,4 @@
-import { utf8Length } from '@ml/wire';
+import { utf8Length } from '@ml/wire/internal';
 import { InvalidKeyError } from '../errors.ts';
 
 /** Longest key that is accepted, in bytes of UTF-8. dskit has no limit. K-7 */

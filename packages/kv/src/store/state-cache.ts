@@ -1,4 +1,4 @@
-import { sameBytes } from '@ml/wire';
+import { sameBytes } from '@ml/wire/internal';
 import { joinPairs, splitPairs } from '../codecs/full-state.ts';
 import type { Entry } from './entries.ts';
 

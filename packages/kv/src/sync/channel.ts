@@ -1,7 +1,8 @@
 import type { GossipConfig, Member } from '@ml/gossip';
 import type { Logger } from '@ml/runtime';
 import type { Sender } from '@ml/transport';
-import { ProtobufReader, utf8Length } from '@ml/wire';
+import { ProtobufReader } from '@ml/wire';
+import { utf8Length } from '@ml/wire/internal';
 import type { SyncParts } from './parts.ts';
 
 /** What gossip adds to a message, apart from the label: its type, a checksum and encryption. */

@@ -1,4 +1,4 @@
-import { assertNever } from '@ml/runtime';
+import { assertNever } from '@ml/runtime/internal';
 
 /**
  * How a member passes on a change of a ring:

@@ -1,6 +1,9 @@
 /** The sync message of the ordered handover of tasks. K-85 */
-import { formatAddress, parseAddress } from '@ml/transport';
-import { ProtobufReader, type ProtobufWriter, utf8Length, WireError } from '@ml/wire';
+
+import { parseAddress } from '@ml/transport';
+import { formatAddress } from '@ml/transport/internal';
+import { ProtobufReader, type ProtobufWriter, WireError } from '@ml/wire';
+import { utf8Length } from '@ml/wire/internal';
 import { append, markedWriter, NO_BYTES } from '../sync/messages.ts';
 
 /** The number of the message's first field, which tells it from other sync messages. */

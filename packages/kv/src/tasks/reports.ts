@@ -1,5 +1,6 @@
 import type { Member } from '@ml/gossip';
-import { BoundedMap, type Runtime } from '@ml/runtime';
+import type { Runtime } from '@ml/runtime';
+import { BoundedMap } from '@ml/runtime/internal';
 import type { SyncParts } from '../sync/parts.ts';
 import { understandsSync } from '../sync/protocol.ts';
 import {

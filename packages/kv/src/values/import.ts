@@ -1,4 +1,4 @@
-import { utf8Length } from '@ml/wire';
+import { utf8Length } from '@ml/wire/internal';
 import { valuesCodec } from './codec.ts';
 import { parseValuesFile } from './file-format.ts';
 import { checkRoom, checkValueKey, jsonOfValue } from './limits.ts';

@@ -1,7 +1,8 @@
 import { seededRandom, sleep } from '@ml/runtime';
 import { afterEach, expect, test } from 'vitest';
 import { multiKv } from '../../src/clients.ts';
-import { inMemoryKv, LwwMap, stringCodec } from '../../src/index.ts';
+import { stringCodec } from '../../src/codecs/string.ts';
+import { inMemoryKv, LwwMap } from '../../src/index.ts';
 import { PORT, TestCluster, type TestNode } from '../support/cluster.ts';
 
 let c = new TestCluster();

@@ -3,13 +3,13 @@ import { recordingLogger } from '@ml/runtime';
 import { VirtualRuntime } from '@ml/runtime/virtual';
 import { describe, expect, test } from 'vitest';
 import { meteredKv, multiKv, withKeyPrefix } from '../../src/clients.ts';
+import { stringCodec } from '../../src/codecs/string.ts';
 import {
   CasAbortedError,
   InMemoryStore,
   inMemoryKv,
   type KvClient,
   KvOptionsError,
-  stringCodec,
 } from '../../src/index.ts';
 
 /** Waits until all promises that can settle have done so. */

@@ -1,4 +1,4 @@
-import { formatAddress } from '@ml/transport';
+import { formatAddress } from '@ml/transport/internal';
 import { afterEach, describe, expect, test } from 'vitest';
 import { joinPairs, splitPairs } from '../../src/codecs/full-state.ts';
 import { jsonLww } from '../../src/index.ts';

@@ -1,4 +1,4 @@
-import { checkOptions } from '@ml/runtime';
+import { checkOptions } from '@ml/runtime/internal';
 import { RingDesc } from '../model/desc.ts';
 import { hasSameContent, type InstanceDesc, isHeartbeatFresh } from '../model/instance.ts';
 

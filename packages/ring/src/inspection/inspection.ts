@@ -1,6 +1,6 @@
 import { noMetrics, type Registerer } from '@ml/metrics';
 import type { Clock } from '@ml/runtime';
-import { sameBytes } from '@ml/wire';
+import { sameBytes } from '@ml/wire/internal';
 import { CLOCK_TOLERANCE_MS } from '../lookup/freshness.ts';
 import { type KeyHealth, keyHealthOf, neededOf } from '../lookup/key-health.ts';
 import { type KeyWalk, walkOf } from '../lookup/key-walk.ts';

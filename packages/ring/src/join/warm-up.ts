@@ -1,4 +1,5 @@
-import { errorMessage, type Runtime, timeoutSignal, untilAborted } from '@ml/runtime';
+import { errorMessage, type Runtime } from '@ml/runtime';
+import { timeoutSignal, untilAborted } from '@ml/runtime/internal';
 import type { InstanceDesc } from '../model/instance.ts';
 import type { RingKey } from '../owners/owner.ts';
 import { retry } from '../tasks/retry.ts';

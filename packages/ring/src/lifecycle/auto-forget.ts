@@ -1,10 +1,5 @@
-import {
-  checkOptions,
-  type Logger,
-  type OptionRules,
-  optionRules,
-  type Runtime,
-} from '@ml/runtime';
+import type { Logger, Runtime } from '@ml/runtime';
+import { checkOptions, type OptionRules, optionRules } from '@ml/runtime/internal';
 import type { RingDesc } from '../model/desc.ts';
 import type { InstanceDesc } from '../model/instance.ts';
 import { POSITIVE_INTEGER, REFUSAL } from '../option-rules.ts';

@@ -1,4 +1,5 @@
-import { BoundedMap, type Runtime } from '@ml/runtime';
+import type { Runtime } from '@ml/runtime';
+import { BoundedMap } from '@ml/runtime/internal';
 import { type InstanceDesc, isOlder } from '../model/instance.ts';
 import { NotReadyError } from './errors.ts';
 import type { CommonLifecyclerOptions } from './types.ts';

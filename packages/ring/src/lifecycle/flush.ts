@@ -1,4 +1,4 @@
-import { onAbort, timeoutSignal, untilAborted } from '@ml/runtime';
+import { onAbort, timeoutSignal, untilAborted } from '@ml/runtime/internal';
 import type { CommonLifecyclerOptions } from './types.ts';
 
 /** Leaves time to unregister within Kubernetes' grace period of 30 s. */

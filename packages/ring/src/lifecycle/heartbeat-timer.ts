@@ -1,4 +1,5 @@
-import { onAbort, type Runtime } from '@ml/runtime';
+import type { Runtime } from '@ml/runtime';
+import { onAbort } from '@ml/runtime/internal';
 import { effectivePeriodMs } from './period.ts';
 
 /**

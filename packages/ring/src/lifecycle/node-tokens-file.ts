@@ -1,5 +1,6 @@
 import { type FileHandle, readFile, rm } from 'node:fs/promises';
-import { errorCode, errorMessage } from '@ml/runtime';
+import { errorMessage } from '@ml/runtime';
+import { errorCode } from '@ml/runtime/internal';
 import { replaceFile } from '@ml/runtime/internal/node';
 import { TokensStoreError } from './errors.ts';
 import { formatTokens, parseTokens, type TokensStore } from './tokens-store.ts';

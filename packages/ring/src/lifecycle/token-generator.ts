@@ -1,5 +1,6 @@
 import { type Random, seededRandom } from '@ml/runtime';
-import { encodeUtf8, md5 } from '@ml/wire';
+import { encodeUtf8 } from '@ml/wire';
+import { md5 } from '@ml/wire/internal';
 import type { RingDesc } from '../model/desc.ts';
 import { TOKEN_SPACE, Tokens } from '../model/tokens.ts';
 

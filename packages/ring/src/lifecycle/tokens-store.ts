@@ -1,4 +1,4 @@
-import { isRecord } from '@ml/runtime';
+import { isRecord } from '@ml/runtime/internal';
 import { isUint32, Tokens } from '../model/tokens.ts';
 import { TokensStoreError } from './errors.ts';
 

@@ -1,4 +1,4 @@
-import { sameBytes } from '@ml/wire';
+import { sameBytes } from '@ml/wire/internal';
 import type { InstanceDesc } from '../model/instance.ts';
 import { quickAnswer, replicasOf, setOrShortage } from './lookup.ts';
 import type { RangeOwners } from './moved-ranges.ts';

@@ -1,4 +1,4 @@
-import { compareUtf8 } from '@ml/wire';
+import { compareUtf8 } from '@ml/wire/internal';
 import type { RingDesc } from '../model/desc.ts';
 import { STATE_CODES } from '../model/instance-state.ts';
 import { withoutDuplicates } from '../model/token-index.ts';

@@ -1,4 +1,4 @@
-import { nearest } from '@ml/runtime';
+import { nearest } from '@ml/runtime/internal';
 import type { RingDesc } from './desc.ts';
 
 /** Requests wait for the answer, so only this many ids are compared, and none that are longer than this. */

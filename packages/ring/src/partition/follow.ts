@@ -1,6 +1,7 @@
 import type { KvClient } from '@ml/kv';
 import { noMetrics, type PromRegistry, type Registerer, withMetricPrefix } from '@ml/metrics';
-import { checkOptions, Latest, type Runtime } from '@ml/runtime';
+import type { Runtime } from '@ml/runtime';
+import { checkOptions, Latest } from '@ml/runtime/internal';
 import { RingOptionsError } from '../option-rules.ts';
 import { KEY_OPTIONS } from '../options.ts';
 import { KeyFollower } from '../reader/follow-key.ts';

@@ -1,4 +1,5 @@
-import { type Clock, checkOptions } from '@ml/runtime';
+import type { Clock } from '@ml/runtime';
+import { checkOptions } from '@ml/runtime/internal';
 import { EmptyRingError } from '../lookup/errors.ts';
 import type { Operation } from '../lookup/operation.ts';
 import type { ReplicationSet } from '../lookup/replication-set.ts';

@@ -1,5 +1,6 @@
 import type { KvClient } from '@ml/kv';
-import { MlError, onAbort, type Runtime, sleep } from '@ml/runtime';
+import { MlError, type Runtime, sleep } from '@ml/runtime';
+import { onAbort } from '@ml/runtime/internal';
 
 /** Time before a watch that ended or failed is set up again, in milliseconds. */
 const REWATCH_MS = 1000;

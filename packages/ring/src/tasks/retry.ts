@@ -1,4 +1,5 @@
-import { Backoff, onAbort, type Runtime, sleep } from '@ml/runtime';
+import { type Runtime, sleep } from '@ml/runtime';
+import { Backoff, onAbort } from '@ml/runtime/internal';
 
 const BACKOFF = { minMs: 100, maxMs: 30_000, maxRetries: 0 };
 

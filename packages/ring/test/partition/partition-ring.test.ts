@@ -1,6 +1,7 @@
 import { seededRandom } from '@ml/runtime';
 import { describe, expect, test } from 'vitest';
-import { rangesInclude, type TokenRange } from '../../src/index.ts';
+import type { TokenRange } from '../../src/index.ts';
+import { rangesInclude } from '../../src/lookup/token-ranges.ts';
 import { PartitionRingDesc } from '../../src/partition/desc.ts';
 import type { PartitionDesc } from '../../src/partition/partition.ts';
 import { PartitionRing } from '../../src/partition/partition-ring.ts';

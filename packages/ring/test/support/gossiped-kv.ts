@@ -1,5 +1,6 @@
 import { CasNoChangeError, type KvClient } from '@ml/kv';
-import { Latest, type Runtime, sleep } from '@ml/runtime';
+import { type Runtime, sleep } from '@ml/runtime';
+import { Latest } from '@ml/runtime/internal';
 import { ringCodec } from '../../src/model/codec.ts';
 import { RingDesc } from '../../src/model/desc.ts';
 

@@ -1,4 +1,5 @@
-import { onAbort, sleep } from '@ml/runtime';
+import { sleep } from '@ml/runtime';
+import { onAbort } from '@ml/runtime/internal';
 import { VirtualRuntime } from '@ml/runtime/virtual';
 import type { ReplicationSet } from '../../src/index.ts';
 import { InstanceDesc } from '../../src/model/index.ts';

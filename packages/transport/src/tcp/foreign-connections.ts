@@ -1,5 +1,6 @@
-import { LimitedLog, type Runtime, type Timers } from '@ml/runtime';
-import { sameBytes } from '@ml/wire';
+import type { Runtime, Timers } from '@ml/runtime';
+import { LimitedLog } from '@ml/runtime/internal';
+import { sameBytes } from '@ml/wire/internal';
 import { formatAddress } from '../address.ts';
 import { FOREIGN_HINTS, guessProtocol, HTTP_ANSWER, MEMBER_PROBE } from './foreign-protocol.ts';
 import type { TcpTransportMetrics } from './metrics.ts';

@@ -1,7 +1,7 @@
 import { readSync } from 'node:fs';
 import type { Socket } from 'node:net';
 import { setImmediate as setNodeImmediate } from 'node:timers';
-import { errorCode } from '@ml/runtime';
+import { errorCode } from '@ml/runtime/internal';
 import { type DialFailure, StreamError } from '../errors.ts';
 import type { Address } from '../transport.ts';
 import type { Security } from './node-security.ts';

@@ -1,5 +1,6 @@
 import { type ConnectionOptions, connect, type TLSSocket } from 'node:tls';
-import { BoundedMap, type Clock } from '@ml/runtime';
+import type { Clock } from '@ml/runtime';
+import { BoundedMap } from '@ml/runtime/internal';
 
 /** A resumed handshake has no certificates, so one that has expired is noticed after this time at the latest. */
 const LIFETIME_MS = 600_000;

@@ -1,7 +1,7 @@
 import { readSync } from 'node:fs';
 import type { Server, Socket } from 'node:net';
 import { setTimeout } from 'node:timers';
-import { errorCode } from '@ml/runtime';
+import { errorCode } from '@ml/runtime/internal';
 import { canonicalIp } from '../ip.ts';
 import type { ListenerEvents } from './sockets.ts';
 import { PACKET_TYPE } from './wire.ts';

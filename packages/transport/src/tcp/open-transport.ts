@@ -1,4 +1,5 @@
-import { asRegisterer, noMetrics } from '@ml/metrics';
+import { noMetrics } from '@ml/metrics';
+import { asRegisterer } from '@ml/metrics/internal';
 import { formatAddress } from '../address.ts';
 import { chooseAdvertised } from '../advertise.ts';
 import { BindError } from '../errors.ts';

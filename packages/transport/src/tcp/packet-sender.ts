@@ -1,5 +1,6 @@
-import { BoundedMap, errorCode, LimitedLog, type Runtime } from '@ml/runtime';
-import { md5 } from '@ml/wire';
+import type { Runtime } from '@ml/runtime';
+import { BoundedMap, errorCode, LimitedLog } from '@ml/runtime/internal';
+import { md5 } from '@ml/wire/internal';
 import { formatAddress, isDialable } from '../address.ts';
 import type { DialFailure } from '../errors.ts';
 import type { OnSent } from '../send-queues.ts';

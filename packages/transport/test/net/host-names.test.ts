@@ -1,7 +1,8 @@
 import { recordingLogger } from '@ml/runtime';
 import { nodeRuntime } from '@ml/runtime/node';
 import { expect, test } from 'vitest';
-import { createTcpTransport, listen, listenFault } from '../../src/node.ts';
+import { createTcpTransport, listen } from '../../src/node.ts';
+import { listenFault } from '../../src/node-listen.ts';
 
 const RECORDS = {
   'one.test': ['2001:db8::1', '192.0.2.1'],

@@ -1,7 +1,9 @@
 import { nodeRuntime } from '@ml/runtime/node';
 import { expect, test } from 'vitest';
-import { formatAddress, isLoopback } from '../../src/index.ts';
-import { createTcpTransport, listen, listenFault } from '../../src/node.ts';
+import { formatAddress } from '../../src/address.ts';
+import { isLoopback } from '../../src/interfaces.ts';
+import { createTcpTransport, listen } from '../../src/node.ts';
+import { listenFault } from '../../src/node-listen.ts';
 import { until } from '../helpers/real.ts';
 
 const runtime = nodeRuntime();

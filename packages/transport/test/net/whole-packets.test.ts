@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { connect } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { md5 } from '@ml/wire';
+import { md5 } from '@ml/wire/internal';
 import { expect, test } from 'vitest';
 import { encodePacket } from '../../src/tcp/wire.ts';
 import { loopbackMember } from '../helpers/loopback-member.ts';

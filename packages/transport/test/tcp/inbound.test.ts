@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import { md5 } from '@ml/wire';
+import { md5 } from '@ml/wire/internal';
 import { describe, expect, test } from 'vitest';
 import type { Stream } from '../../src/transport.ts';
 import { memoryMember } from '../helpers/memory-member.ts';

@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import { md5 } from '@ml/wire';
+import { md5 } from '@ml/wire/internal';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import * as z from 'zod';

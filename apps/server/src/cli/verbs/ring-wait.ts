@@ -1,4 +1,4 @@
-import { parseDuration } from '@ml/config';
+import { parseDuration } from '@ml/config/internal';
 import type { SafeToRestart } from '../../contract/schema/restart.ts';
 import { named } from '../../verdicts/ring-words.ts';
 import { ApiError } from './api-client.ts';

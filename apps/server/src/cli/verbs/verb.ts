@@ -1,5 +1,6 @@
 import { type ParseArgsConfig, parseArgs } from 'node:util';
-import { ConfigError, rejoinFlags } from '@ml/config';
+import { ConfigError } from '@ml/config';
+import { rejoinFlags } from '@ml/config/internal';
 import { errorMessage } from '@ml/runtime';
 import type { ApiClient } from './api-client.ts';
 

@@ -1,6 +1,7 @@
 import { warnOfContradictions } from '@ml/ring/internal';
 import type { InstanceIdentity } from '@ml/ring/lifecycle';
-import { type Address, formatAddress } from '@ml/transport';
+import type { Address } from '@ml/transport';
+import { formatAddress } from '@ml/transport/internal';
 import type { RingFlags } from './ring.ts';
 
 /**

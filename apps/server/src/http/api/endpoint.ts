@@ -1,4 +1,4 @@
-import { isRecord } from '@ml/runtime';
+import { isRecord } from '@ml/runtime/internal';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import type * as z from 'zod';
 import { ProblemError } from '../../contract/problem.ts';

@@ -1,4 +1,4 @@
-import { formatAddress } from '@ml/transport';
+import { formatAddress } from '@ml/transport/internal';
 import type { TasksView } from '../../contract/schema/tasks.ts';
 import { isMemberOf } from '../../member/member-name.ts';
 import { identityOf } from '../../member/shared-settings.ts';

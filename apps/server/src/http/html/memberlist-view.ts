@@ -1,5 +1,5 @@
 import type { HistoryMessage, KvStatus } from '@ml/kv';
-import { formatAddress } from '@ml/transport';
+import { formatAddress } from '@ml/transport/internal';
 import { byteSize } from '../../contract/format.ts';
 import { clockTime, relative, rfc3339 } from '../../contract/time.ts';
 import { type Html, html } from './html.ts';

@@ -1,6 +1,6 @@
 import { ringCodec, UnknownInstanceError } from '@ml/ring';
+import { instanceStatuses, ringStatus } from '@ml/ring/internal/page';
 import { forgetInstance } from '@ml/ring/lifecycle';
-import { instanceStatuses, ringStatus } from '@ml/ring/page';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import { afterCrash } from '../../config/flags/after-crash.ts';
 import { ownRingOf } from '../../config/flags/ring.ts';

@@ -1,5 +1,5 @@
+import { type Placement, placementOf, RingInspection } from '@ml/ring/internal/page';
 import { InstanceDesc, RingDesc, TOKEN_SPACE, type Tokens } from '@ml/ring/model';
-import { type Placement, placementOf, RingInspection } from '@ml/ring/page';
 import { OPERATIONS, STRATEGIES } from '../../contract/operations.ts';
 import type { RingOperation, RingStrategy } from '../../contract/schema/cluster.ts';
 import type { InstanceView } from '../../contract/schema/instances.ts';

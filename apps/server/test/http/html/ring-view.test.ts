@@ -1,5 +1,5 @@
+import type { InstanceStatus } from '@ml/ring/internal/page';
 import { InstanceDesc, Tokens } from '@ml/ring/model';
-import type { InstanceStatus } from '@ml/ring/page';
 import { describe, expect, test } from 'vitest';
 import { ringView } from '../../../src/http/html/ring-view.ts';
 

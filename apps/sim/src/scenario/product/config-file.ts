@@ -1,4 +1,5 @@
-import { errorMessage, isRecord, MlError } from '@ml/runtime';
+import { errorMessage, MlError } from '@ml/runtime';
+import { isRecord } from '@ml/runtime/internal';
 import { chartOf, type ProductName, parseYaml, productIn, unwrap } from '@ml/server/internal';
 import { SimUsageError } from '../../errors.ts';
 import { type ConfigTree, memberlistBlock } from '../config-tree.ts';

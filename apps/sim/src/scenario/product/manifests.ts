@@ -1,7 +1,8 @@
 // Reads the workloads in the output of `helm template` or `kubectl get`. It knows Kubernetes, and no product.
 import { posix } from 'node:path';
-import { syntaxFaults } from '@ml/config';
-import { errorMessage, isRecord } from '@ml/runtime';
+import { syntaxFaults } from '@ml/config/internal';
+import { errorMessage } from '@ml/runtime';
+import { isRecord } from '@ml/runtime/internal';
 import { isNode, isScalar, LineCounter, parseAllDocuments } from 'yaml';
 import { SimUsageError } from '../../errors.ts';
 import { valueAt } from '../config-tree.ts';

@@ -1,5 +1,6 @@
 import { ConfigError } from '@ml/config';
-import { errorMessage, isRecord, MlError } from '@ml/runtime';
+import { errorMessage, MlError } from '@ml/runtime';
+import { isRecord } from '@ml/runtime/internal';
 import { PRODUCT_NAMES, PRODUCTS } from '@ml/server/internal';
 import { ringNamedBy } from '../../checks/quantities.ts';
 import { settingsOf, textsOf } from '../../faults/verbs.ts';

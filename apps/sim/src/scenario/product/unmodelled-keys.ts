@@ -1,4 +1,4 @@
-import { isRecord } from '@ml/runtime';
+import { isRecord } from '@ml/runtime/internal';
 import { type ConfigTree, leavesOf } from '../config-tree.ts';
 
 /** The last part of a key or flag that is about joining, readiness, leaving or forgetting. */

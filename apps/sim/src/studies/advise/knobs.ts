@@ -1,4 +1,4 @@
-import { describeOptions, parseDuration } from '@ml/config';
+import { describeOptions, parseDuration } from '@ml/config/internal';
 import { simSection } from '../../world/servers/config.ts';
 
 /** One of the four settings that decide how fast a change propagates. */

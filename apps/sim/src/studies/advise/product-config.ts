@@ -1,5 +1,6 @@
-import { parseDuration } from '@ml/config';
-import { assert, errorMessage, isRecord } from '@ml/runtime';
+import { parseDuration } from '@ml/config/internal';
+import { assert, errorMessage } from '@ml/runtime';
+import { isRecord } from '@ml/runtime/internal';
 import {
   type Found,
   firstDocument,

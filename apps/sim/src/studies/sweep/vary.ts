@@ -1,4 +1,4 @@
-import { nearest } from '@ml/runtime';
+import { nearest } from '@ml/runtime/internal';
 import { ScenarioError, SimUsageError } from '../../errors.ts';
 import { allowedKeys } from '../../scenario/allowed-keys.ts';
 import { CONFIG_BLOCKS } from '../../scenario/config-tree.ts';

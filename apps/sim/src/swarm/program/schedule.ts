@@ -1,4 +1,5 @@
-import { assertNever, type Random, seededRandom } from '@ml/runtime';
+import { type Random, seededRandom } from '@ml/runtime';
+import { assertNever } from '@ml/runtime/internal';
 import { SimUsageError } from '../../errors.ts';
 import { RECOVERY_MS } from '../../world/program/disruption.ts';
 import type { Simulation } from '../../world/program/simulation.ts';

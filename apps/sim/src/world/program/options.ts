@@ -1,6 +1,6 @@
 import { inspect } from 'node:util';
-import { parseDuration } from '@ml/config';
-import { checkOptions as check, isRecord, type OptionNames } from '@ml/runtime';
+import { parseDuration } from '@ml/config/internal';
+import { checkOptions as check, isRecord, type OptionNames } from '@ml/runtime/internal';
 import { SimUsageError } from '../../errors.ts';
 
 /** Milliseconds, or a string such as `500ms`, `30s`, `5m` or `1h30m`. */

@@ -1,8 +1,10 @@
 import { Agent, type ClientRequest, type IncomingMessage, request as openRequest } from 'node:http';
 import type { Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
-import { errorCode, type Runtime, sleep, TimeoutError } from '@ml/runtime';
-import { DialError, formatAddress } from '@ml/transport';
+import { type Runtime, sleep, TimeoutError } from '@ml/runtime';
+import { errorCode } from '@ml/runtime/internal';
+import { DialError } from '@ml/transport';
+import { formatAddress } from '@ml/transport/internal';
 import { MemberGoneError } from '../../errors.ts';
 import type { ClusterMember } from '../../members/members.ts';
 import type { Fields } from './node-fields.ts';

@@ -1,5 +1,6 @@
 import { deserialize, serialize } from 'node:v8';
-import { LimitedLog, type Runtime, timeoutSignal, untilAborted } from '@ml/runtime';
+import type { Runtime } from '@ml/runtime';
+import { LimitedLog, timeoutSignal, untilAborted } from '@ml/runtime/internal';
 import type { Cluster } from '../../api.ts';
 import type { ShardedMap } from '../../sharded/types.ts';
 

@@ -1,5 +1,5 @@
 import { Buffer } from 'node:buffer';
-import { isRecord } from '@ml/runtime';
+import { isRecord } from '@ml/runtime/internal';
 
 /** A value as JSON, followed by the binary data that it holds. */
 export type Packed = string | readonly [json: string, ...attachments: Uint8Array[]];

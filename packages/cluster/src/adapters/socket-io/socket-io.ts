@@ -1,4 +1,4 @@
-import { optionRules } from '@ml/runtime';
+import { optionRules } from '@ml/runtime/internal';
 import type { Adapter } from 'socket.io-adapter';
 import type { Cluster } from '../../api.ts';
 import { checkRules } from '../../arguments.ts';

@@ -1,4 +1,4 @@
-import { BoundedMap } from '@ml/runtime';
+import { BoundedMap } from '@ml/runtime/internal';
 import type { Place } from './item.ts';
 import type { View } from './view.ts';
 

@@ -1,4 +1,4 @@
-import type { OptionRules } from '@ml/runtime';
+import type { OptionRules } from '@ml/runtime/internal';
 import { checkRules, isListOfStrings } from '../../arguments.ts';
 import { ClusterOptionsError } from '../../errors.ts';
 import type { MapStore } from './store.ts';

@@ -1,4 +1,5 @@
-import { errorMessage, onAbort, timeoutSignal, untilAborted } from '@ml/runtime';
+import { errorMessage } from '@ml/runtime';
+import { onAbort, timeoutSignal, untilAborted } from '@ml/runtime/internal';
 import { EXPLAIN_MS } from '../../base/waits.ts';
 import { type Entry, ROW_BYTES } from '../core/table.ts';
 import { Admission } from './admission.ts';

@@ -1,4 +1,5 @@
-import { LimitedLog, sleep } from '@ml/runtime';
+import { sleep } from '@ml/runtime';
+import { LimitedLog } from '@ml/runtime/internal';
 import type { Entry } from '../core/table.ts';
 import type { Checkpoint } from './checkpoint.ts';
 import type { Parts } from './parts.ts';

@@ -1,4 +1,4 @@
-import { BoundedMap } from '@ml/runtime';
+import { BoundedMap } from '@ml/runtime/internal';
 import type { Generation, Saved } from './store.ts';
 
 /** Longer than the time between two saves of a running member, and than a transaction, whose rows carry its start. */

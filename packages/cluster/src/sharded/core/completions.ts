@@ -1,4 +1,4 @@
-import { BoundedMap } from '@ml/runtime';
+import { BoundedMap } from '@ml/runtime/internal';
 import type { Value } from './value.ts';
 
 /** A caller does not repeat a write after this long. It outlasts the removal of an owner that is blocked for good. */

@@ -1,4 +1,4 @@
-import { BoundedMap } from '@ml/runtime';
+import { BoundedMap } from '@ml/runtime/internal';
 import type { Apart, Meeting } from './status.ts';
 
 const MAX_DROPPED = 1024;

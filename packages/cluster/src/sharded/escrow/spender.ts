@@ -1,4 +1,5 @@
-import { type Clock, LimitedLog, onAbort, type Timer } from '@ml/runtime';
+import type { Clock, Timer } from '@ml/runtime';
+import { LimitedLog, onAbort } from '@ml/runtime/internal';
 import { LRUCache } from 'lru-cache';
 import type { FeatureContext } from '../../peers/context.ts';
 import type { Count, Increment } from '../core/operation.ts';

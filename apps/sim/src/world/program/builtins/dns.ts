@@ -1,6 +1,6 @@
 import { isIP } from 'node:net';
 import { callbackify, promisify } from 'node:util';
-import { isRecord } from '@ml/runtime';
+import { isRecord } from '@ml/runtime/internal';
 import { systemError } from '../node-realm.ts';
 import type { Machine } from '../process.ts';
 import { callbackOf, type Exports, type Host } from './host.ts';

@@ -1,7 +1,7 @@
 import realHttp from 'node:http';
 import type { Duplex } from 'node:stream';
 import { urlToHttpOptions } from 'node:url';
-import { isRecord } from '@ml/runtime';
+import { isRecord } from '@ml/runtime/internal';
 import { PROBE_AGENT } from '../activity.ts';
 import { realm } from '../node-realm.ts';
 import { callbackOf, type Exports, type Host, subclass } from './host.ts';

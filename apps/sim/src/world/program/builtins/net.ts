@@ -1,6 +1,6 @@
 import { EventEmitter } from 'node:events';
 import { isIP } from 'node:net';
-import { isRecord } from '@ml/runtime';
+import { isRecord } from '@ml/runtime/internal';
 import type { SocketAddress } from '../connection.ts';
 import { share } from '../node-patches.ts';
 import { systemError } from '../node-realm.ts';

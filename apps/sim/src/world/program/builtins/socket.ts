@@ -1,6 +1,7 @@
 import { isIP } from 'node:net';
 import { Duplex } from 'node:stream';
-import { isRecord, type Timer } from '@ml/runtime';
+import type { Timer } from '@ml/runtime';
+import { isRecord } from '@ml/runtime/internal';
 import { PEERS } from '../activity.ts';
 import type { Endpoint } from '../connection.ts';
 import { isLoopback, isWildcard, type Listener } from '../network.ts';

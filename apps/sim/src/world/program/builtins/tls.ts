@@ -1,7 +1,7 @@
 import { X509Certificate } from 'node:crypto';
 import { EventEmitter } from 'node:events';
 import realTls from 'node:tls';
-import { isRecord } from '@ml/runtime';
+import { isRecord } from '@ml/runtime/internal';
 import { systemError } from '../node-realm.ts';
 import { callbackOf, type Exports, type Host } from './host.ts';
 import { makeServer, SERVER_METHODS } from './net.ts';

@@ -1,4 +1,4 @@
-import { assertNever } from '@ml/runtime';
+import { assertNever } from '@ml/runtime/internal';
 import type { AdvisoryLocks } from './advisory-locks.ts';
 import { type Question, raising, WAIT_CODE } from './functions.ts';
 import type { Batch, Session } from './session.ts';

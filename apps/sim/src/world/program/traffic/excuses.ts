@@ -1,4 +1,4 @@
-import { assertNever } from '@ml/runtime';
+import { assertNever } from '@ml/runtime/internal';
 import { DNS, PEERS } from '../activity.ts';
 import type { Disruption } from '../disruption.ts';
 import type { SimProcess } from '../process.ts';

@@ -1,6 +1,7 @@
 import { validateHeaderName, validateHeaderValue } from 'node:http';
 import { inspect } from 'node:util';
-import { errorMessage, isRecord } from '@ml/runtime';
+import { errorMessage } from '@ml/runtime';
+import { isRecord } from '@ml/runtime/internal';
 import { SimUsageError } from '../../../errors.ts';
 import { checkOptions, type Duration, integer, milliseconds } from '../options.ts';
 

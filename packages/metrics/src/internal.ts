@@ -1,0 +1,3 @@
+/** For the other `@ml` packages of the same version. It can change in any release. */
+export { type CatalogEntry, catalog } from './catalog.ts';
+export { asRegisterer } from './registry.ts';

@@ -1,0 +1,7 @@
+/** For the other `@ml` packages of the same version. It can change in any release. */
+
+export { nodeInterfaces } from './node-interfaces.ts';
+export { listenFault, listenOptions } from './node-listen.ts';
+export { certificateFaults } from './tcp/node-certificate-faults.ts';
+export { hideSecret, PLAINTEXT } from './tcp/secret.ts';
+export { parseSecret } from './tcp/secret-text.ts';
