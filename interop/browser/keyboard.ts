@@ -14,7 +14,7 @@ export async function choose(target: Locator): Promise<void> {
   await target.page().keyboard.press('Enter');
 }
 
-export async function tabTo(target: Locator): Promise<void> {
+async function tabTo(target: Locator): Promise<void> {
   await target.waitFor();
   for (let presses = 0; presses < 100; presses++) {
     if (await target.evaluate((element) => element.matches(':focus'))) return;

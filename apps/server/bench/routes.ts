@@ -24,7 +24,8 @@ async function ask(app: FastifyInstance, what: string): Promise<unknown> {
   if (VERBS.includes(what)) return await run(app, what);
   const { statusCode } = await app.inject({ url: what, headers: { host } });
   // 503 is the restart gate's no.
-  if (statusCode !== 200 && statusCode !== 503) throw new TypeError(`${what} answers ${statusCode}`);
+  if (statusCode !== 200 && statusCode !== 503)
+    throw new TypeError(`${what} answers ${statusCode}`);
   return undefined;
 }
 

@@ -12,7 +12,7 @@ const MAX_EXCERPT = 200;
 /** The pod accepted the connection, and sent no status in time. */
 export const HANGS: string = `no answer in ${ANSWER_LIMIT_MS / 1000} s`;
 /** As {@link HANGS}, of a pod that has never answered. This node's sidecar accepts a connection that a network policy drops. */
-export const NEVER_ANSWERED: string = `${HANGS}, and none so far`;
+const NEVER_ANSWERED: string = `${HANGS}, and none so far`;
 /** The machine is lost, or a network policy drops the packets. */
 export const NO_CONNECTION: string = `no connection in ${ANSWER_LIMIT_MS / 1000} s`;
 export const REFUSED = 'ECONNREFUSED';

@@ -3,7 +3,7 @@ import { scaleLinear, scaleLog } from 'd3-scale';
 import * as svg from './svg.ts';
 
 /** A point of a {@link scatterSvg}. Its coordinates are finite, and not negative. */
-export interface ScatterPoint {
+interface ScatterPoint {
   readonly x: number;
   readonly y: number;
   readonly label: string;
