@@ -1,4 +1,4 @@
-import type { ClusterConfig, RingFlags } from '@ml/server/flags';
+import type { ClusterConfig, RingFlags } from '@ml/server/internal/flags';
 
 /** Starts a member in the process, in which none runs. Answers when it is up. */
 export interface StartRequest {

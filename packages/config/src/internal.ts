@@ -6,5 +6,5 @@ export { type ParsedFlags, parseFlags, rejoinFlags } from './flags.ts';
 export { defaultsOf, resolveConfig } from './load.ts';
 export { orAuto } from './or-auto.ts';
 export { quoteAddresses } from './quote-addresses.ts';
-export { describeOptions, renderDefaultYaml, renderYaml } from './reference.ts';
+export { describeOptions, renderDefaultYaml, renderReference, renderYaml } from './reference.ts';
 export { type SyntaxFault, syntaxFaults } from './syntax-faults.ts';

@@ -1,3 +1,5 @@
 /** For the other `@ml` packages of the same version. It can change in any release. */
+
+export type { Catalog } from './catalog.ts';
 export { type CatalogEntry, catalog } from './catalog.ts';
 export { asRegisterer } from './registry.ts';

@@ -1,7 +1,7 @@
 import { ringCodec } from '@ml/ring';
 import { forgetInstance } from '@ml/ring/lifecycle';
 import { MlError } from '@ml/runtime';
-import { ringKeyOf } from '@ml/server/flags';
+import { ringKeyOf } from '@ml/server/internal/flags';
 import { withTombstone } from '../world/product/lifecycler.ts';
 import type { SimCluster } from '../world/servers/cluster.ts';
 import type { SimNode } from '../world/servers/member.ts';

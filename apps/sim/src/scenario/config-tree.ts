@@ -1,7 +1,7 @@
 import { loadConfig } from '@ml/config';
 import { defaultsOf } from '@ml/config/internal';
 import { isRecord } from '@ml/runtime/internal';
-import { idleClassicFlags, withRingDefaults } from '@ml/server/flags';
+import { idleClassicFlags, withRingDefaults } from '@ml/server/internal/flags';
 import { overlaid, type SimConfig, simSection } from '../world/servers/config.ts';
 
 /** A configuration as YAML has it, not checked yet. */

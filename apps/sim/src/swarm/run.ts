@@ -2,7 +2,7 @@ import type { AnyMergeable, Codec } from '@ml/kv';
 import { ringCodec } from '@ml/ring';
 import { RingDesc } from '@ml/ring/model';
 import { assert, MlError } from '@ml/runtime';
-import { gossipConfigOf, ringKeyOf } from '@ml/server/flags';
+import { gossipConfigOf, ringKeyOf } from '@ml/server/internal/flags';
 import type { Check, Snapshot } from '../checks/invariants/check.ts';
 import { incarnationsGrow } from '../checks/invariants/incarnations-grow.ts';
 import { labelsStayApart } from '../checks/invariants/labels-apart.ts';

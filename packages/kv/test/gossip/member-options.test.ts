@@ -1,4 +1,4 @@
-import { MemberPool } from '@ml/gossip';
+import { MemberPool } from '@ml/gossip/internal';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { TestCluster } from '../support/cluster.ts';
 

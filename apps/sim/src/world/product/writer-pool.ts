@@ -1,5 +1,5 @@
 import type { Runtime } from '@ml/runtime';
-import type { MemberlistConfig } from '@ml/server/flags';
+import type { MemberlistConfig } from '@ml/server/internal/flags';
 import type { Address, Transport } from '@ml/transport';
 
 /**

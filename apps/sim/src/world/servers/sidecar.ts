@@ -2,8 +2,8 @@ import type { MemberlistKv } from '@ml/kv';
 import { type JoinedRing, joinRing, ringCodec } from '@ml/ring';
 import type { InstanceIdentity, TokensStore } from '@ml/ring/lifecycle';
 import { sleep } from '@ml/runtime';
-import { ownRingOf } from '@ml/server/flags';
 import { CheckedInstance } from '@ml/server/internal';
+import { ownRingOf } from '@ml/server/internal/flags';
 import type { SimConfig } from './config.ts';
 
 const READINESS_PROBE_MS = 1000;
