@@ -62,7 +62,7 @@ export default defineConfig({
       section(
         'Your service',
         'docs/guides',
-        'install tutorial develop-and-test production service-mesh frameworks redis jobs locks shared-state persistence postgres sharded-maps rate-limits-and-caches messages socket-io route-requests libraries',
+        'install tutorial develop-and-test production service-mesh redis jobs locks shared-state persistence postgres sharded-maps rate-limits-and-caches messages socket-io route-requests',
       ),
       section(
         'Operate',

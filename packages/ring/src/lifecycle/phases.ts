@@ -10,7 +10,7 @@ export type Phase = (typeof PHASES)[number];
  */
 export type PhaseEvent = 'leave' | 'withdraw' | 'stop';
 
-/** An event that a phase does not list changes nothing. docs/design/ring.md draws this table. */
+/** An event that a phase does not list changes nothing. docs/design/ring.md explains the phases. */
 const TRANSITIONS: Readonly<Record<Phase, Partial<Record<PhaseEvent, Phase>>>> = {
   running: { leave: 'leaving', withdraw: 'left', stop: 'stopped' },
   leaving: { withdraw: 'left', stop: 'stopped' },
