@@ -88,8 +88,10 @@ describe('ml-servers in a ring with the key of a Grafana product', () => {
     const observer = cluster.add('observer', { config: { ring: { mode: 'observer' } } });
     await start(cluster, observer);
     await register(cluster, observer, 'node-0', 9095);
-    // An observer's full state has no ring, so the entry arrives by gossip, after the join.
+    // An observer's full state has no ring, so the entry arrives by gossip. Without latency, that would race with the join.
     const a = add(cluster, 'a');
+    cluster.network.setLink(observer.ip, a.ip, { latencyMs: 5 });
+    cluster.network.setLink(a.ip, observer.ip, { latencyMs: 5 });
     await start(cluster, a);
     expect(idsAt(a)).toEqual(['node-0']);
     expect(await a.readiness()).toContain('-ring.join-foreign');
