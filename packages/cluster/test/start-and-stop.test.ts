@@ -260,3 +260,24 @@ test('a member that joins itself before and after a silent address does not take
   await world.runtime.runFor(45_000);
   expect(a.cluster.status()).toMatchObject({ ready: true });
 });
+
+test.each(['the partition heals', 'DNS drops the other member'])(
+  'a newcomer that is cut off before its first copy is not ready until %s',
+  async (end) => {
+    const world = new World(1, { latencyMs: 20 });
+    const old = await oldMember(world, dns('10.0.0.1').options);
+    const { zone, options } = dns('10.0.0.1', '10.0.0.2');
+    const { cluster, host } = await world.runtime.settle(world.startOne('new', options));
+    await world.runtime.runFor(60);
+    const partition = world.network.partition([old.host], [host]);
+    await world.runtime.runFor(300_000);
+    const read = () => world.runtime.settle(cluster.map('logins').get('ann'));
+    await expect(read()).rejects.toThrow('10.0.0.1:7946');
+    expect(cluster.status().ready).toBe(false);
+    const heals = end === 'the partition heals';
+    if (heals) partition[Symbol.dispose]();
+    else zone.hosts = [host];
+    await world.runtime.settle(cluster.ready());
+    expect(await read()).toBe(heals || undefined);
+  },
+);
