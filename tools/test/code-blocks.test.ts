@@ -38,6 +38,7 @@ const RUN_BY_A_TEST: readonly (readonly [page: RegExp, languages: string, test: 
   [/^docs\/reference\/commands\.md$/, 'text', 'tools/test/net/gen-docs.test.ts'],
   [/^docs\/guides\/install\.md$/, 'sh', 'interop/packaging/git.install.ts'],
   [/^docs\/guides\/console\.md$/, 'sh', 'interop/manual/commands.interop.ts'],
+  [/^docs\/guides\/console\.md$/, 'nginx', 'interop/browser/nginx.interop.ts'],
   [
     /^docs\/guides\/(operate|write-a-scenario)\.md$/,
     'sh text',
