@@ -38,7 +38,7 @@ async function write({ client, virtual, name }: TestNode, key: string, kind: num
     else if (kind < 4) await client.cas(key, (map) => map?.delete(name));
     else await client.cas(key, (map = new LwwMap()) => map.set(name, now, now));
   } catch (error) {
-    expect(['ML_KV_KEY_DELETED', 'ML_KV_STORE_FULL']).toContain(error.code);
+    expect(['ML_KV_KEY_DELETED', 'ML_KV_STORE_FULL', 'ML_KV_INCOMPLETE']).toContain(error.code);
   }
 }
 
