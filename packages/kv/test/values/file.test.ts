@@ -64,6 +64,18 @@ test('a file that does not fit the store fails the start', async () => {
   await expect(cluster.start({ more })).rejects.toThrow('maxBytes');
 });
 
+test('the file of a store whose counters have outgrown its limit opens again', async () => {
+  const more = { valuesFile: memoryFile(), maxBytes: 10_000 };
+  const { kv } = await cluster.start({ more });
+  const keys = Array.from({ length: 500 }, (_, n) => `hits-${n}`);
+  const added = await Promise.allSettled(keys.map((key) => kv.counter(key).add()));
+  const kept = keys.filter((_, at) => added[at].status === 'fulfilled');
+  for (const key of kept) await kv.counter(key).add(1e9);
+  await cluster.settle(kv.close());
+  const next = (await cluster.start({ more })).kv;
+  for (const key of kept) expect(await next.counter(key).value()).toBe(1e9 + 1);
+});
+
 test('a full disk is reported, the member serves on, and saves when there is room', async () => {
   const file = Object.assign(memoryFile(SAVED), { error: new Error('ENOSPC') });
   const { kv } = await start(file);
