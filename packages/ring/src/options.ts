@@ -46,12 +46,7 @@ const SETTINGS = {
   readinessCheckRingHealth: optionRules.boolean,
 };
 
-/** Whether `settings` is the whole `ring` block of a configuration, whose keys were checked when it was loaded. */
-export function isRingBlock(settings: object): boolean {
-  return 'prefix' in settings && 'instanceInterfaceNames' in settings;
-}
-
 /** Refuses unknown keys and wrong values in `config`. A ring and its lifecycler may share one, so the keys of both are known. */
 export function checkSettings(where: string, config: object): void {
-  if (!isRingBlock(config)) checkOptions(`${where}, config`, config, SETTINGS, GIVEN);
+  checkOptions(`${where}, config`, config, SETTINGS, GIVEN);
 }
