@@ -1,7 +1,7 @@
 import { StaticResolver } from '@ml/dns-discovery/testing';
 import type { Transport } from '@ml/transport';
 import { expect, test } from 'vitest';
-import { prepareCluster } from '../src/core.ts';
+import { prepareCluster } from '../src/base/cluster-node.ts';
 import type { Cluster, ClusterEvent } from '../src/index.ts';
 import { changedTransport, changedWrites } from './support/changed-transport.ts';
 import { RejectingFirewall } from './support/rejecting-firewall.ts';
