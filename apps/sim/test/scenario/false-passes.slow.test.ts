@@ -142,6 +142,8 @@ describe('a fault that would change nothing is refused', () => {
     ['partition: [100%, rest]', 'no node runs on the side "rest"'],
     ['block: {from: zone a, to: zone b}', 'no two running nodes'],
     ['link: {zones: [a, b], loss: 1%}', 'no node runs in zone a'],
+    ['kill: random 1}, {at: 21s, link: {loss: 1%}', 'no two running nodes'],
+    ['kill: random 1}, {at: 21s, link: {zones: [b, b], loss: 1%}', 'no two running nodes'],
     ['slow_cpu: {nodes: node-0, turn: 1ms}', 'none of its nodes runs'],
     ['kill: random 3', 'needs 3 nodes, but there are only 2'],
     ['scale: {remove: 1, zone: a}', 'only 0 nodes are up'],
