@@ -18,6 +18,10 @@ export class Lacks {
     return this.#missing.has(key);
   }
 
+  firstWith(prefix: string): string | undefined {
+    return [...this.#missing.keys()].find((key) => key.startsWith(prefix));
+  }
+
   /** @param isWhole whether `refused` is all that the peer has, and so outdates what was missing before */
   add(key: string, refused?: AnyMergeable, stored?: AnyMergeable, isWhole = false): void {
     if (this.#missing.size >= MAX_KEYS && key !== this.#essentialKey && !this.has(key)) return;

@@ -1,5 +1,6 @@
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { CounterShares, counterCodec } from '../../src/codecs/counter.ts';
+import { LwwMap } from '../../src/index.ts';
 import { PORT, TestCluster } from '../support/cluster.ts';
 
 let cluster: TestCluster;
@@ -84,6 +85,20 @@ test('a CAS does not take a key that found no room for a new one', async () => {
   await kv.client(counterCodec).cas('hits', () => new CounterShares(new Map(shares)));
   const own = (await cluster.start({ config, more: { maxBytes: 10_000 } })).kv.client(counterCodec);
   await expect(own.cas('hits', (current) => current)).rejects.toMatchObject(INCOMPLETE);
+});
+
+test('a key that found no room is missing from no list, and starts no watch', async () => {
+  const { client } = await cluster.start();
+  for (const key of ['a', 'b', 'c']) await client.cas(key, () => new LwwMap().set('n', 1));
+  const own = (await cluster.start({ config, more: { maxKeys: 2 } })).client;
+  await expect(own.list('')).rejects.toMatchObject(INCOMPLETE);
+  expect(await own.list('other')).toEqual([]);
+  const firsts = await Promise.allSettled(['a', 'b', 'c'].map((key) => own.watchKey(key).next()));
+  expect(firsts.map(({ value, reason }) => value?.value?.get('n') ?? reason?.code).sort()).toEqual([
+    1,
+    1,
+    INCOMPLETE.code,
+  ]);
 });
 
 test('recent tombstones refuse new keys before they fill the store', async () => {
