@@ -89,7 +89,7 @@ test('a CAS does not take a key that found no room for a new one', async () => {
 
 test('a key that found no room is missing from no list, and starts no watch', async () => {
   const { client } = await cluster.start();
-  for (const key of ['a', 'b', 'c']) await client.cas(key, () => new LwwMap().set('n', 1));
+  for (const key of ['a', 'b', 'c']) await client.cas(key, () => new LwwMap().set('n', 1, 1));
   const own = (await cluster.start({ config, more: { maxKeys: 2 } })).client;
   await expect(own.list('')).rejects.toMatchObject(INCOMPLETE);
   expect(await own.list('other')).toEqual([]);
