@@ -110,8 +110,8 @@ describe('a cluster of stores', () => {
 });
 
 describe('cluster labels', () => {
-  const start = async (c: TestCluster, label: string, more: object = {}) =>
-    await c.start({ config: { ...seeds, gossip: { label, ...more } } });
+  const start = async (c: TestCluster, label: string, more = {}) =>
+    await c.start({ config: { ...seeds, ...more, gossip: { label, ...more.gossip } } });
 
   test('keep nodes with different labels apart', async () => {
     const c = fresh();
@@ -137,7 +137,7 @@ describe('cluster labels', () => {
   test('are ignored when the check is off', async () => {
     const c = fresh();
     c.setSeeds('10.0.0.1');
-    const off = { skipLabelCheck: true };
+    const off = { gossip: { skipLabelCheck: true } };
     const nodes = [await start(c, 'one', off), await start(c, '', off), await start(c, 'two', off)];
     await c.runtime.runFor(5000);
     expect(memberCounts(nodes)).toEqual([3, 3, 3]);
