@@ -11,6 +11,7 @@ import { afterEach, beforeEach, expect, test } from 'vitest';
 
 import { ChartV2 } from '../../apps/server/test/support/chart-v2.ts';
 import { SimCluster, type SimMember } from '../../apps/server/test/support/cluster.ts';
+import { CLASSIC } from '../../apps/server/test/support/pages.ts';
 import {
   DISTRIBUTORS,
   many,
@@ -46,6 +47,8 @@ interface Trouble {
   readonly when: string;
   /** All alerts that fire. */
   readonly alerts: readonly string[];
+  /** Whether the ring keeps a crashed instance, as those of Grafana's products do. */
+  readonly isClassic?: boolean;
   readonly breakIt: (setup: Setup) => void | Promise<void>;
 }
 
@@ -61,6 +64,15 @@ const troubles: readonly Trouble[] = [
   {
     when: 'a machine has failed, and its node is no longer scraped',
     alerts: ['MlRingInstanceUnhealthy', 'MlWritesFail'],
+    isClassic: true,
+    breakIt: ({ cluster, members: [, , , d], targets }) => {
+      cluster.network.kill(d.ip);
+      targets.delete('d');
+    },
+  },
+  {
+    when: 'a machine has failed, and the ring has forgotten its instance',
+    alerts: ['MlRolloutStuck'],
     breakIt: ({ cluster, members: [, , , d], targets }) => {
       cluster.network.kill(d.ip);
       targets.delete('d');
@@ -74,6 +86,7 @@ const troubles: readonly Trouble[] = [
   {
     when: 'a node is cut off',
     alerts: ['MlNodeIsolated', 'MlRingInstanceUnhealthy', 'MlWritesFail'],
+    isClassic: true,
     breakIt: ({ cluster, members: [a, b, c, d] }) => {
       cluster.network.partition([a.ip, b.ip, c.ip], [d.ip]);
     },
@@ -81,6 +94,7 @@ const troubles: readonly Trouble[] = [
   {
     when: 'two halves of one size do not reach each other',
     alerts: ['MlClusterSplit', 'MlRingInstanceUnhealthy', 'MlWritesFail'],
+    isClassic: true,
     breakIt: ({ cluster, members: [a, b, c, d] }) => {
       cluster.network.partition([a.ip, b.ip], [c.ip, d.ip]);
     },
@@ -237,9 +251,11 @@ async function useTls({ runtime, metrics }: SimMember, days: number): Promise<st
 async function expectFiring(
   alerts: readonly string[],
   breakIt: Trouble['breakIt'] = () => {},
+  isClassic = false,
 ): Promise<void> {
   await using cluster = new SimCluster();
-  const add = (name: string): SimMember => cluster.add(name, { config: CONFIG });
+  const ring = { ...CONFIG.ring, ...(isClassic && CLASSIC) };
+  const add = (name: string): SimMember => cluster.add(name, { config: { ...CONFIG, ring } });
   const members = [add('a'), add('b'), add('c'), add('d')] as const;
   await cluster.start();
   const targets: Setup['targets'] = new Map(
@@ -292,8 +308,8 @@ test('no alert fires in a healthy cluster', async () => {
   await expectFiring([]);
 });
 
-test.for(troubles)('$alerts.0 fires when $when', async ({ alerts, breakIt }) => {
-  await expectFiring(alerts, breakIt);
+test.for(troubles)('$alerts.0 fires when $when', async ({ alerts, breakIt, isClassic }) => {
+  await expectFiring(alerts, breakIt, isClassic);
 });
 
 test.for(productTroubles)(

@@ -24,5 +24,11 @@ export const PRICES: Readonly<Record<string, readonly Price[]>> = {
       upTo: 31,
       reason: 'Tasks wait for DNS, where all workers used to run all keys.',
     },
+    {
+      situations: ['crash-new-address', 'crash-period-15s'],
+      figures: ['noTask'],
+      upTo: 2.4,
+      reason: 'A handover waits for a silent member, which may still run the task.',
+    },
   ],
 };

@@ -11,7 +11,6 @@ const start = (JOIN) =>
   simulate({
     program: program(worker),
     replicas: 1,
-    allowCrashes: true,
     env: { HOST: '0.0.0.0', PORT: '80', CLUSTER_SECRET: 'plaintext', JOIN },
   });
 
@@ -24,11 +23,15 @@ test("the guide's worker gets ready as the first of its cluster", async () => {
 
 // The simulator answers for each name in `join`, so these typos are in the port and in the IP address.
 test.for(['dns+workers:7964', '10.0.0.11:7946'])(
-  "with JOIN=%s, the guide's worker runs no key, and exits with the cause",
+  "with JOIN=%s, the guide's worker runs no key, and its readiness probe names the cause",
   async (join) => {
     const sim = await start(join);
     await sim.advance('3m');
     expect(sim.logs('polling')).toEqual([]);
-    expect(sim.logs(/NotReadyInTimeError.*no member has answered/)).not.toEqual([]);
+    const probe = await sim.fetch('/', { replica: 'node-0' });
+    expect([probe.status, await probe.text()]).toEqual([
+      503,
+      expect.stringContaining('no member has answered'),
+    ]);
   },
 );

@@ -119,7 +119,7 @@ test('byte counts do not depend on the assertions', async () => {
 describe("the README's scenario", () => {
   const readme = readFileSync(new URL('../../../../README.md', import.meta.url), 'utf8');
   const { code } = codeBlocks(readme).find(({ language }) => language === 'yaml');
-  const withOneReplica = code.replace('replication_factor: 3', 'replication_factor: 1');
+  const withOneReplica = `${code}\nconfig: { ring: { replication_factor: 1 } }`;
   const headlinesOf = (result) => [
     summaryText(result).split('\n')[0],
     /<h1.*?<\/h1>/.exec(runHtml(result))[0],

@@ -3,7 +3,7 @@ import { afterEach, expect, test } from 'vitest';
 import { multiKv } from '../../src/clients.ts';
 import { stringCodec } from '../../src/codecs/string.ts';
 import { inMemoryKv, LwwMap } from '../../src/index.ts';
-import { PORT, TestCluster, type TestNode } from '../support/cluster.ts';
+import { mapCodec, PORT, TestCluster, type TestNode } from '../support/cluster.ts';
 
 let c = new TestCluster();
 afterEach(() => c.close());
@@ -24,9 +24,10 @@ function mirror(node: TestNode, stallMs: number) {
   return seen;
 }
 
-async function expectStoreState({ node: { client }, prefix, key }: ReturnType<typeof mirror>) {
+async function expectStoreState({ node: { kv }, prefix, key }: ReturnType<typeof mirror>) {
   const stored = {};
-  for (const name of await client.list('p/')) stored[name] = (await client.get(name))?.entries();
+  // Not through the client, which rejects reads of a full store.
+  for (const name of kv.keysOf(mapCodec)) stored[name] = kv.entry(name).value.entries();
   expect(prefix).toEqual(stored);
   expect(key).toEqual(stored['p/0']);
 }
