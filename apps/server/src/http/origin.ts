@@ -1,4 +1,5 @@
 import { parseIp } from '@ml/transport/internal';
+import { rememberLast } from './remember-last.ts';
 
 /** The headers in which a browser says what page sent a request. */
 export interface OriginHeaders {
@@ -31,15 +32,20 @@ export function unknownHostReason(
   host: string | undefined,
   allowed: readonly string[],
 ): string | undefined {
-  const url = `http://${host ?? ''}`;
-  const name = URL.canParse(url) ? new URL(url).hostname.replace(/\.$/, '') : '';
-  if (name === 'localhost' || parseIp(name.replace(/^\[(.*)\]$/, '$1')) !== undefined)
-    return undefined;
+  const name = hostNameOf(host ?? '');
+  if (name === undefined) return undefined;
   const matches = (entry: string): boolean =>
     entry.startsWith('*') ? name.endsWith(entry.slice(1)) : name === entry;
   if (name !== '' && allowed.some((entry) => matches(entry.toLowerCase()))) return undefined;
   return `this request was sent to the host ${JSON.stringify(host ?? '')}, which is not known as a name of this node: use its IP, or add the name to -server.allowed-hosts`;
 }
+
+/** The name in a Host header; empty if it is malformed. Undefined for `localhost` and IPs, which no page can take over. */
+const hostNameOf = rememberLast((host): string | undefined => {
+  const url = `http://${host}`;
+  const name = URL.canParse(url) ? new URL(url).hostname.replace(/\.$/, '') : '';
+  return name === 'localhost' || parseIp(name.replace(/^\[(.*)\]$/, '$1')) ? undefined : name;
+});
 
 function originHost(origin: string): string | undefined {
   return URL.canParse(origin) ? new URL(origin).host.toLowerCase() : undefined;
