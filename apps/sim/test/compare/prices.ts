@@ -30,5 +30,29 @@ export const PRICES: Readonly<Record<string, readonly Price[]>> = {
       upTo: 2.4,
       reason: 'A handover waits for a silent member, which may still run the task.',
     },
+    {
+      situations: ['crash-period-5s'],
+      figures: ['noTask'],
+      upTo: 5,
+      reason: 'Keys move twice beside a silent member, and each handover waits for it.',
+    },
+    {
+      situations: ['failed-restarts'],
+      figures: ['noTask'],
+      upTo: 17.5,
+      reason: 'Keys move at each restart beside a silent member, and each handover waits for it.',
+    },
+    {
+      situations: ['failed-restarts', 'partition-45s'],
+      figures: ['warnings'],
+      upTo: 8.5,
+      reason: 'Tasks without the option `handover` also warn when they pass over a silent member.',
+    },
+    {
+      situations: ['pause-25s'],
+      figures: ['aborts'],
+      upTo: 10,
+      reason: 'After a pause, a task restarts if another member has run it meanwhile.',
+    },
   ],
 };
