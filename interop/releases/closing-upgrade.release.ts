@@ -1,5 +1,4 @@
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, onTestFinished, test } from 'vitest';
 
 import { Namespace } from '../harness/netns.ts';
@@ -9,6 +8,7 @@ import { scratchFolder } from '../harness/scratch.ts';
 import { TsNode } from '../harness/ts-node.ts';
 import { mainOf } from './programs.ts';
 import { afterStep } from './upgrade-steps.ts';
+import { WritingClient } from './writing-client.ts';
 
 const SECRET = '6f1d0c7be2a94c58a3b07d91e45f28c6';
 const DEPLOYS = afterStep('Open members', [`plaintext,${SECRET}`, `${SECRET},plaintext`, SECRET]);
@@ -41,39 +41,19 @@ test('an open cluster of the previous release gets a secret under writes, loses 
   const release = await builtRelease(PREVIOUS_RELEASE);
   const nodes = await Promise.all(MEMBERS.map((at) => start(at, release)));
 
-  // As behind a load balancer: each write goes to the next node that is not being replaced, and must succeed.
-  const written: { key: string; value: number }[] = [];
-  let replaced: number | undefined;
-  let request: Promise<unknown> = Promise.resolve();
-  let isWriting = true;
-  async function write() {
-    for (let value = 0; isWriting; value++) {
-      if (value % nodes.length === replaced) continue;
-      const key = `k${String(value).padStart(6, '0')}`;
-      const init = { method: 'PUT', body: String(value) };
-      request = nodes[value % nodes.length].http.text(`/api/v1/kv/${key}`, init);
-      await request;
-      written.push({ key, value });
-      await sleep(50);
-    }
-  }
-  async function deploy() {
+  const client = new WritingClient(nodes);
+  await client.during(async () => {
     for (const secret of DEPLOYS) {
       for (const at of MEMBERS) {
-        replaced = at;
-        await request;
-        await nodes[at].stop();
-        nodes[at] = await start(at, REPOSITORY_DIR, secret);
-        replaced = undefined;
+        await client.replace(at, () => start(at, REPOSITORY_DIR, secret));
         for (const node of nodes) await expect.poll(() => node.memberNames(), SOON).toHaveLength(3);
       }
     }
-  }
-  await Promise.all([write(), deploy().finally(() => (isWriting = false))]);
+  });
 
-  expect(written.length).toBeGreaterThan(50);
+  expect(client.written.length).toBeGreaterThan(50);
   for (const { http } of nodes)
-    await expect.poll(() => http.get('/api/v1/kv'), SOON).toEqual(written);
+    await expect.poll(() => http.get('/api/v1/kv'), SOON).toEqual(client.written);
 
   const forgetful = await start(3, REPOSITORY_DIR, undefined, false);
   expect(await forgetful.process.endWithin(30_000)).toMatchObject({ code: 1 });
