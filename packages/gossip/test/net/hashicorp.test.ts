@@ -86,3 +86,15 @@ test('a buffer that is sent again is read again, and one too long for UDP is ref
   await vi.waitFor(() => expect(received).toEqual([1, 2]), { timeout: 10_000 });
   expect(() => a.sendBestEffort(a.self, new Uint8Array(70_000))).toThrow('use sendReliable()');
 });
+
+test("a later chunk of a stream may begin like a connection of dskit's network", async () => {
+  const received: number[] = [];
+  const options = { ...hashicorp, gossip: { ...hashicorp.gossip, compression: false } };
+  await using a = await joinMemberlist({
+    ...options,
+    onMessage: (bytes) => void received.push(bytes.length),
+  });
+  await using b = await joinMemberlist({ ...options, join: formatAddress(a.self.address) });
+  await b.sendReliable(a.self, new Uint8Array(500_000).fill(1));
+  await vi.waitFor(() => expect(received).toEqual([500_000]), { timeout: 10_000 });
+});
