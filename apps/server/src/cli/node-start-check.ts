@@ -33,8 +33,9 @@ export async function rehearseStart(config: ServerConfig, gossipAddress: Address
   const text = await readFile(path, 'utf8').catch((error: unknown) => {
     if (errorCode(error) !== 'ENOENT') throw error;
   });
-  if (text !== undefined) decodeValuesFile(text, path, config.memberlist.label);
-  await checkWritable(dirname(path));
+  // As for the store, an empty file counts as missing, and one that cannot be replaced is written in place.
+  if (text?.trim()) decodeValuesFile(text, path, config.memberlist.label);
+  await checkWritable(dirname(path)).catch((_inPlace: unknown) => checkWritable(path));
 }
 
 /** Adds an error of the start to a diagnosis. It is the cause, unless the seeds have shown one. */
@@ -54,12 +55,12 @@ async function tryListening(host: string, flag: string): Promise<void> {
   await listen(app, { host, port: 0, flag }).finally(() => app.close());
 }
 
-/** A missing folder is made in the nearest one that exists. */
-async function checkWritable(folder: string): Promise<void> {
+/** What is missing is made in the nearest folder that exists. */
+async function checkWritable(path: string): Promise<void> {
   try {
-    await access(folder, constants.W_OK);
+    await access(path, constants.W_OK);
   } catch (error) {
-    if (errorCode(error) !== 'ENOENT' || dirname(folder) === folder) throw error;
-    await checkWritable(dirname(folder));
+    if (errorCode(error) !== 'ENOENT' || dirname(path) === path) throw error;
+    await checkWritable(dirname(path));
   }
 }

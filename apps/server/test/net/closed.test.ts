@@ -1,8 +1,8 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { chmodSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { silentLogger } from '@ml/runtime';
-import { afterAll, afterEach, expect, test, vi } from 'vitest';
+import { afterAll, afterEach, expect, onTestFinished, test, vi } from 'vitest';
 import { runDoctor } from '../../src/cli/doctor.ts';
 import { readConfig, readFlags } from '../../src/cli/read-config.ts';
 import { membersOf } from '../../src/member/store.ts';
@@ -87,3 +87,22 @@ test.each([
   });
   await expect(start(...flags)).rejects.toThrow();
 });
+
+test('doctor join accepts an empty values file in a folder that it cannot write, as the node does', async () => {
+  const folder = join(dir, 'mounted');
+  mkdirSync(folder);
+  const flag = `-values.file-path=${fileOf('mounted/empty', '')}`;
+  chmodSync(folder, 0o555);
+  onTestFinished(() => chmodSync(folder, 0o755));
+  await using seed = await start(LOOPBACK);
+  expect(await doctorOf(seed, [LOOPBACK, flag])).toMatchObject({ code: 0 });
+  await using _node = await start(LOOPBACK, flag);
+});
+
+test.each(['-memberlist.left-ingesters-timeout=20s', '-memberlist.pullpush-interval=10m'])(
+  'with %s a server starts, as Pyroscope does',
+  async (flag) => {
+    await using server = await start(LOOPBACK, flag);
+    expect(membersOf(server.member.kv)).toHaveLength(1);
+  },
+);
