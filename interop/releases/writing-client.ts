@@ -23,7 +23,7 @@ export class WritingClient {
   async replace(at: number, start: () => Promise<TsNode>): Promise<void> {
     this.#replaced = at;
     await this.#request;
-    await this.#nodes[at].stop();
+    await this.#nodes[at]?.stop();
     this.#nodes[at] = await start();
     this.#replaced = undefined;
   }
@@ -31,10 +31,11 @@ export class WritingClient {
   async #write(): Promise<void> {
     for (let value = 0; this.#isWriting; value++) {
       const at = value % this.#nodes.length;
-      if (at === this.#replaced) continue;
+      const node = this.#nodes[at];
+      if (node === undefined || at === this.#replaced) continue;
       const key = `k${String(value).padStart(6, '0')}`;
       const init = { method: 'PUT', body: String(value) };
-      this.#request = this.#nodes[at].http.text(`/api/v1/kv/${key}`, init);
+      this.#request = node.http.text(`/api/v1/kv/${key}`, init);
       await this.#request;
       this.written.push({ key, value });
       await sleep(50);
