@@ -34,12 +34,16 @@ export interface KvClient<T> {
     update: (current: T | undefined) => T | undefined,
     options?: { readonly signal?: AbortSignal },
   ): Promise<void>;
-  /** The current value, then the newest after each change. A slow reader skips intermediate values. */
+  /**
+   * The current value, then the newest after each change. A slow reader skips intermediate values.
+   * @throws {IncompleteKeyError} as soon as a full store lacks the key, unless it is a ring
+   */
   watchKey(key: string, options?: { readonly signal?: AbortSignal }): AsyncIterable<T | undefined>;
   /**
    * The newest value of each key under `prefix` that changes; `undefined` if it was deleted. A slow reader skips
    * intermediate values, but always ends up with the store's state. The watch starts when its loop does.
    * @param options.includeExisting whether to start with the keys that exist already. Default false.
+   * @throws {IncompleteKeyError} as {@link watchKey} does, for each key
    */
   watchPrefix(
     prefix: string,

@@ -21,6 +21,7 @@ export class PrefixWatch implements Watcher {
   readonly #known: Set<string>;
   readonly #wakeUps = new Mailbox<true>({ capacity: 1 });
   #sweepAbove: number;
+  #failure: (() => Error) | undefined;
 
   constructor(options: PrefixWatchOptions) {
     this.#options = options;
@@ -33,6 +34,12 @@ export class PrefixWatch implements Watcher {
   changed(key: string): void {
     this.#pending.add(key);
     if (this.#pending.size > this.#sweepAbove) this.#sweep();
+    this.#wakeUps.push(true);
+  }
+
+  /** Makes {@link changes} throw, and skip those that wait. */
+  fail(error: () => Error): void {
+    this.#failure ??= error;
     this.#wakeUps.push(true);
   }
 
@@ -49,12 +56,14 @@ export class PrefixWatch implements Watcher {
     for await (const _ of this.#wakeUps.values({ signal })) {
       for (const key of this.#pending) {
         throwIfAborted(signal, 'a watch');
+        if (this.#failure !== undefined) break;
         this.#pending.delete(key);
         const exists = this.#options.exists(key);
         if (exists) this.#known.add(key);
         else this.#known.delete(key);
         yield { key, value: exists ? read(key) : undefined };
       }
+      if (this.#failure !== undefined) throw this.#failure();
     }
   }
 

@@ -10,25 +10,34 @@ afterEach(() => c.close());
 
 /** Mirrors a prefix and one key. The prefix's reader stalls for `stallMs` after its 20th change. */
 function mirror(node: TestNode, stallMs: number) {
-  const seen = { node, prefix: {}, key: undefined };
+  const seen = { node, prefix: {}, key: undefined, errors: {} };
   void (async () => {
     let count = 0;
     for await (const { key, value } of node.client.watchPrefix('p/', { includeExisting: true })) {
       seen.prefix[key] = value?.entries();
       if (++count === 20) await sleep(node.virtual, stallMs);
     }
-  })();
+  })().catch(({ code }) => {
+    seen.errors.prefix = code;
+  });
   void (async () => {
     for await (const value of node.client.watchKey('p/0')) seen.key = value?.entries();
-  })();
+  })().catch(({ code }) => {
+    seen.errors.key = code;
+  });
   return seen;
 }
 
-async function expectStoreState({ node: { kv }, prefix, key }: ReturnType<typeof mirror>) {
+async function expectStoreState({ node, prefix, key, errors }: ReturnType<typeof mirror>) {
+  const { kv } = node;
   const stored = {};
   // Not through the client, which rejects reads of a full store.
   for (const name of kv.keysOf(mapCodec)) stored[name] = kv.entry(name).value.entries();
-  expect(prefix).toEqual(stored);
+  if (node === c.nodes[2]) {
+    // Its store lacks keys of the cluster, so a mirror of all would be wrong.
+    expect(errors.prefix).toBe('ML_KV_INCOMPLETE');
+    if (errors.key !== undefined) return expect(errors.key).toBe('ML_KV_INCOMPLETE');
+  } else expect([prefix, errors]).toEqual([stored, {}]);
   expect(key).toEqual(stored['p/0']);
 }
 

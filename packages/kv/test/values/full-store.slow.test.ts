@@ -101,6 +101,78 @@ test('a key that found no room is missing from no list, and starts no watch', as
   ]);
 });
 
+/** What a watch has yielded, and the code of the error that has ended it. */
+function follow(watch) {
+  const seen = [];
+  const read = async () => {
+    for await (const one of watch) seen.push(one);
+  };
+  read().catch(({ code }) => seen.push(code));
+  return seen;
+}
+
+test('a running watch rejects when a change finds no room', async () => {
+  const { kv } = await cluster.start();
+  await kv.values().set('plan', 'old');
+  await kv.counter('hits').add(5);
+  const own = (await cluster.start({ config, more: { maxBytes: 10_000 } })).kv;
+  const [plans, hits] = [follow(own.values().watch()), follow(own.counter('hits').watch())];
+  await cluster.runtime.runFor(1000);
+  await kv.values().set('plan', 'x'.repeat(20_000));
+  const shares = Array.from({ length: 1000 }, (_, n) => [`process-${n}`, { added: 1, taken: 0 }]);
+  await kv.client(counterCodec).cas('hits', () => new CounterShares(new Map(shares)));
+  await cluster.runtime.runFor(2000);
+  await kv.counter('hits').add();
+  await cluster.runtime.runFor(2000);
+  expect(hits).toEqual([5, INCOMPLETE.code]);
+  expect(plans.slice(1)).toEqual([{ type: 'synced' }, INCOMPLETE.code]);
+});
+
+test('a watch of a prefix rejects if a key of its codec finds no room, before or after its start', async () => {
+  const { kv, client } = await cluster.start();
+  const own = (await cluster.start({ config, more: { maxBytes: 10_000 } })).client;
+  const [running, other] = [follow(own.watchPrefix('p/')), follow(own.watchPrefix('q/'))];
+  await client.cas('p/a', () => new LwwMap().set('n', 'x'.repeat(20_000), 1));
+  const shares = Array.from({ length: 1000 }, (_, n) => [`process-${n}`, { added: 1, taken: 0 }]);
+  await kv.client(counterCodec).cas('q/hits', () => new CounterShares(new Map(shares)));
+  await cluster.runtime.runFor(2000);
+  const later = ['p/', 'q/'].map((prefix) => follow(own.watchPrefix(prefix)));
+  await cluster.runtime.runFor(1);
+  expect([running, other, ...later]).toEqual([[INCOMPLETE.code], [], [INCOMPLETE.code], []]);
+});
+
+test('a watch does not report an evicted key as deleted', async () => {
+  const { client } = await cluster.start();
+  const map = () => new LwwMap().set('n', 1, 1);
+  for (const key of ['p/a', 'p/b']) await client.cas(key, map);
+  const own = (await cluster.start({ config, more: { maxKeys: 2 } })).client;
+  const seen = follow(own.watchPrefix('p/'));
+  await cluster.runtime.runFor(1000);
+  await own.cas('mine', map);
+  await cluster.runtime.runFor(1);
+  expect(seen).toEqual([INCOMPLETE.code]);
+});
+
+test('the delete of a key that found no room rejects, as it would delete nothing', async () => {
+  const { client } = await cluster.start();
+  await client.cas('large', () => new LwwMap().set('n', 'x'.repeat(20_000), 1));
+  const own = (await cluster.start({ config, more: { maxBytes: 10_000 } })).client;
+  await expect(cluster.settle(own.delete('large'))).rejects.toMatchObject(INCOMPLETE);
+});
+
+test('no counter reads 0 in a store that lacks more keys than it can name', async () => {
+  const { kv } = await cluster.start({ more: { maxKeys: 20_000 } });
+  const names = Array.from({ length: 10_300 }, (_, n) => `c${n}`);
+  for (const name of names) await kv.counter(name).add(5);
+  const own = (await cluster.start({ config, more: { maxKeys: 200 } })).kv;
+  const reads = await Promise.allSettled(names.map((name) => own.counter(name).value()));
+  expect(new Set(reads.map(({ value, reason }) => value ?? reason.code))).toEqual(
+    new Set([5, INCOMPLETE.code]),
+  );
+  await expect(own.client(counterCodec).list('c10299')).rejects.toMatchObject(INCOMPLETE);
+  expect(await own.values().get('absent')).toBeUndefined();
+});
+
 test('recent tombstones refuse new keys before they fill the store', async () => {
   const values = (await cluster.start()).kv.values();
   const keyOf = (n: number) => `${n}`.padEnd(250, '.');
