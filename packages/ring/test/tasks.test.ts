@@ -2,6 +2,7 @@ import { AsyncLocalStorage } from 'node:async_hooks';
 import { memoryMetrics } from '@ml/metrics';
 import { AbortedError, sleep } from '@ml/runtime';
 import { describe, expect, test } from 'vitest';
+import { joinRing } from '../src/index.ts';
 import { cluster, seeds } from './support/stores.ts';
 import { workers } from './support/workers.ts';
 
@@ -112,6 +113,29 @@ describe('keys from the store', () => {
     await runtime.settle(kv.shutdown());
     expect([events, warnings().filter((text) => text.includes('following'))]).toEqual([[], []]);
   });
+
+  test.each(['before', 'after'])(
+    'tasks follow the values again when those fit, if the store was full %s the call',
+    async (when) => {
+      const { runtime, kv, write, openStore } = await single();
+      await write('x', 1);
+      const small = await runtime.settle(openStore(2, seeds(1), { maxBytes: 30_000 }));
+      const ring = await runtime.settle(joinRing({ kv: small.kv, name: 'workers' }));
+      const fill = async () => {
+        await kv.values().set('large', 'x'.repeat(60_000));
+        await runtime.runFor(2000);
+      };
+      if (when === 'before') await fill();
+      const tasks = serve(ring, small.kv.values({ prefix: 'sites/' }));
+      if (when === 'after') await fill();
+      await kv.values().delete('sites/x');
+      await write('y', 1);
+      await kv.values().delete('large');
+      await runtime.runFor(90_000);
+      expect(tasks.keys).toEqual(['y']);
+      expect(tasks.owner('y')).toBeDefined();
+    },
+  );
 
   test('a newcomer with balance starts only its own share', async () => {
     const { runtime, ring, sites, start } = await single();
