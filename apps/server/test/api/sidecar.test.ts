@@ -127,3 +127,16 @@ test('each operation of the OpenAPI document has its own id, and changes name th
     'putKvDefaultsByKey',
   ]);
 });
+
+test('a node without room for the values answers 507, also to a watcher', async () => {
+  await using cluster = new SimCluster();
+  const roomy = cluster.add('a');
+  const small = cluster.add('b', { config: { limits: { maxBytes: 30_000 } } });
+  await cluster.start(20_000);
+  await apiOf(roomy, cluster)('/kv/large', 'PUT', { text: 'x'.repeat(60_000) });
+  await cluster.runtime.runFor(2000);
+  for (const path of ['/kv/large', '/kv-events']) {
+    const answer = await apiOf(small, cluster)(path);
+    expect([answer.statusCode, answer.json().title], path).toEqual([507, 'This node lacks values']);
+  }
+});
