@@ -281,3 +281,22 @@ test.each(['the partition heals', 'DNS drops the other member'])(
     expect(await read()).toBe(heals || undefined);
   },
 );
+
+test('a newcomer that is no seed does not start alone when it loses its peers before its first copy', async () => {
+  const world = new World(1, { latencyMs: 20 });
+  const seed = await oldMember(world, { join: [] });
+  const options = { join: [`${seed.host}:7946`] };
+  const [other] = await world.start(['other'], options);
+  await world.runtime.runFor(5000);
+  const { cluster, host } = await world.runtime.settle(world.startOne('new', options));
+  await world.runtime.runFor(60);
+  seed.kill();
+  const partition = world.network.partition([other.host], [host]);
+  await world.runtime.runFor(20_000);
+  const read = () => world.runtime.settle(cluster.map('logins').get('ann'));
+  await expect(read()).rejects.toThrow('lost before the maps were copied');
+  expect(cluster.status().ready).toBe(false);
+  partition[Symbol.dispose]();
+  await world.runtime.settle(cluster.ready());
+  expect(await read()).toBe(true);
+});
