@@ -41,14 +41,18 @@ describe('with a memory budget', () => {
 
   test('the full sides of a partition keep their own items, and converge when there is room', async () => {
     const world = new World();
-    const [a, b] = await world.start(['a', 'b'], { memory });
+    const metrics = memoryMetrics();
+    const [a] = await world.start(['a'], { memory, metrics });
+    const [b] = await world.start(['b'], { memory });
     const [left, right] = [a, b].map(({ cluster }) => cluster.map('sessions'));
     const cut = world.network.partition([a.host], [b.host]);
     await world.runtime.runFor(5000);
     const [ofLeft] = [await fill(left, 'left'), await fill(right, 'right')];
     cut[Symbol.dispose]();
     await world.runtime.runFor(20_000);
-    expect(await left.size()).toSatisfy((size) => size > ofLeft && size <= 1200);
+    const held = metrics.value('ml_cluster_map_items', { map: 'sessions' });
+    expect(held).toSatisfy((size) => size > ofLeft && size <= 1200);
+    await expect(left.size()).rejects.toThrow('do not fit memory.maxBytes');
     for (const key of range(2000)) await right.delete(`right${key}`);
     await world.runtime.runFor(20_000);
     expect([await left.size(), await right.size()]).toEqual([ofLeft, ofLeft]);

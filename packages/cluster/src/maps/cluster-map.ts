@@ -32,7 +32,7 @@ export type MapChange<T> =
  * A map of JSON values of which every member has a copy. It is eventually consistent: the last write of a key wins.
  *
  * Reads are local. On a new member they wait until it has caught up, and reject with `NotReadyInTimeError` after
- * `loadTimeoutMs`. Once the cluster is closed, calls reject with `KvClosedError`.
+ * `loadTimeoutMs`, or at once while the member has no memory for the others' items. Once the cluster is closed, calls reject with `KvClosedError`.
  */
 export interface ClusterMap<T> {
   /** A copy of the value. The schema is not applied: during a deploy, another version of your program may have written it. */

@@ -1,5 +1,7 @@
+import { promisify } from 'node:util';
 import { memoryMetrics } from '@ml/metrics';
 import { expect, test } from 'vitest';
+import { sessionStore } from '../../src/adapters/express-session.ts';
 import { MapLimitError } from '../../src/index.ts';
 import { World, warningsOf } from '../support/world.ts';
 
@@ -123,6 +125,25 @@ test('a serving member that runs out of memory for a write is not ready until it
     true,
     true,
   ]);
+});
+
+test('a serving member that has had no memory for a write reads neither the old value nor none', async () => {
+  const world = new World();
+  const [large] = await world.start(['large']);
+  const [small] = await world.start(['small'], { memory: { maxBytes: 10_000 } });
+  const [map, own] = [large, small].map(({ cluster }) => cluster.map('m'));
+  const sessions = sessionStore(small.cluster);
+  const session = () => promisify(sessions.get.bind(sessions))('id');
+  await map.set('plan', 'old');
+  for (const key of ['a', 'b', 'plan'])
+    await world.runtime.settle(map.set(key, 'x'.repeat(8000), { waitForReplicas: true }));
+  await world.runtime.runFor(10_000);
+  for (const read of [() => own.get('plan'), () => own.has('b'), () => own.entries(), session])
+    await expect(world.runtime.settle(read())).rejects.toThrow('do not fit memory.maxBytes');
+  for (const key of ['a', 'b'])
+    await world.runtime.settle(own.delete(key, { waitForReplicas: true }));
+  await world.runtime.runFor(10_000);
+  expect(await own.get('plan')).toHaveLength(8000);
 });
 
 /** A heap of 1 MB that holds `rest` bytes and items of 1,000 bytes. The newest `young` of them are in the young generation. */
