@@ -205,3 +205,27 @@ test('a durable write rejects without a file, and when the disk fails or hangs',
     expect(await values.get('k')).toBe(file && 1);
   }
 });
+
+test('an add() that a new file could not keep yet waits for the join', async () => {
+  const file = memoryFile();
+  const join = [1, 2].map((host) => `10.0.0.${host}:${PORT}`);
+  const { kv } = await cluster.start({ config: { join }, more: { valuesFile: file } });
+  const [, total] = await cluster.settle(
+    Promise.all([kv.counter('n').add(2), kv.counter('n').value()]),
+  );
+  expect(total).toBe(2);
+  await cluster.settle(kv.shutdown());
+
+  const loaded = (await start(file, 9)).kv;
+  await loaded.counter('n').add(3);
+  await cluster.settle(loaded.shutdown());
+  expect(await (await start(file)).kv.counter('n').value()).toBe(5);
+});
+
+test('an add() does not resolve at a member that stops before it could save', async () => {
+  const { kv } = await start(memoryFile(), 9);
+  const adding = Promise.allSettled([kv.counter('n').add()]);
+  await cluster.runtime.runFor(3000);
+  await cluster.settle(kv.shutdown());
+  expect(await adding).toMatchObject([{ reason: { code: 'ML_KV_CLOSED' } }]);
+});
