@@ -112,7 +112,8 @@ export class CheckedInstance implements AsyncDisposable {
     if (failure === undefined) {
       if (!this.#isRegistered && this.#passes >= config.passes) await this.#register();
     } else if (!this.#isRegistered || this.#failures >= config.failures) {
-      this.#report(`the health check of ${config.url} fails (${failure})`);
+      // Anybody can read the reason, and a query can hold a token.
+      this.#report(`the health check of ${config.url.replace(/[?#].*/s, '')} fails (${failure})`);
       await this.#unregister();
     }
   }

@@ -140,3 +140,12 @@ test('a node without room for the values answers 507, also to a watcher', async 
     expect([answer.statusCode, answer.json().title], path).toEqual([507, 'This node lacks values']);
   }
 });
+
+test('the reason on the open /ready has no query of the health check, which can hold a token', async () => {
+  await using cluster = new SimCluster();
+  const node = cluster.add('web', { config: { healthCheck: { url: 'http://web/up?token=abc' } } });
+  const address = { host: node.ip, port: 4040 };
+  await cluster.during(node.member.start({ address, probe: async () => 'ECONNREFUSED' }));
+  await cluster.runtime.runFor(20_000);
+  expect(await node.readiness()).toContain('the health check of http://web/up fails');
+});
