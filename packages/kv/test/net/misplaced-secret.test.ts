@@ -43,7 +43,9 @@ test.each(['join', 'host', 'advertise', 'port', 'network'])(
   },
 );
 
-test.each(['name', 'label'])('a secret in the public %s gets a warning', async (option) => {
-  expect(await outputOf({ secret, [option]: secret })).toContain('rotate the secret');
+test.each(['name', 'label'])('a secret in the public %s fails the start', async (option) => {
+  const error = await outputOf({ secret, [option]: secret }).catch((thrown) => thrown);
+  expect(error.message).toContain('rotate the secret');
+  expect(inspect(error)).not.toContain(secret);
   expect(await outputOf({ secret, [option]: 'shop' })).not.toContain('rotate the secret');
 });
