@@ -36,8 +36,8 @@ export interface LockUpdate {
 
 interface Queue {
   holder: Ticket | undefined;
-  /** In order of arrival. */
-  readonly waiters: Set<Ticket>;
+  /** In order of arrival. Most locks never have one, and a set for each would be most of the table's memory. */
+  waiters: Set<Ticket> | undefined;
 }
 
 /** The holder and the waiters of each lock. A lock without either has no record. */
@@ -97,18 +97,20 @@ export class LockTable {
     }
     this.#remove(member, id);
     if (operation === 'drop') return;
-    const queue = this.#queues.get(name) ?? { holder: undefined, waiters: new Set() };
+    const queue = this.#queues.get(name) ?? { holder: undefined, waiters: undefined };
     if (operation === 'grant') queue.holder = ticket;
-    else queue.waiters.add(ticket);
+    else queue.waiters = (queue.waiters ?? new Set()).add(ticket);
     this.#queues.set(name, queue);
     this.#byMember.set(member, (this.#byMember.get(member) ?? new Map()).set(id, ticket));
     this.#bytes += bytesOf(ticket);
   }
 
   snapshot(): LockUpdate {
-    const operations = [...this.#queues.values()].flatMap(({ holder, waiters }) =>
-      holder === undefined ? [...waiters] : [holder, ...waiters],
-    );
+    const operations: Ticket[] = [];
+    for (const { holder, waiters } of this.#queues.values()) {
+      if (holder !== undefined) operations.push(holder);
+      if (waiters !== undefined) for (const waiter of waiters) operations.push(waiter);
+    }
     return { epoch: this.#epoch, operations, renewals: [] };
   }
 
@@ -122,8 +124,8 @@ export class LockTable {
     this.#bytes -= bytesOf(ticket);
     if (queue === undefined) return;
     if (queue.holder === ticket) queue.holder = undefined;
-    else queue.waiters.delete(ticket);
-    if (queue.holder === undefined && queue.waiters.size === 0) this.#queues.delete(ticket.name);
+    else queue.waiters?.delete(ticket);
+    if (queue.holder === undefined && !queue.waiters?.size) this.#queues.delete(ticket.name);
   }
 }
 
