@@ -1,4 +1,4 @@
-import { encodeUtf8 } from '@ml/wire';
+import { utf8Length } from '@ml/wire/internal';
 import { covers, endOf, type Range, withRange } from './ranges.ts';
 import { isOpen, type Refusal, type Run, type RunId } from './run.ts';
 
@@ -68,7 +68,9 @@ export class RunTable {
   /** The records of one job, or of all. */
   list(job?: string): Run[] {
     if (job !== undefined) return [...(this.#jobs.get(job)?.runs.values() ?? [])];
-    return [...this.#jobs.values()].flatMap(({ runs }) => [...runs.values()]);
+    const all: Run[] = [];
+    for (const { runs } of this.#jobs.values()) for (const run of runs.values()) all.push(run);
+    return all;
   }
 
   /** Why a run without a record cannot get one. */
@@ -154,7 +156,7 @@ export class RunTable {
   #job(name: string): Job {
     let job = this.#jobs.get(name);
     if (job === undefined) {
-      job = { nameBytes: encodeUtf8(name).length, runs: new Map(), pruned: [] };
+      job = { nameBytes: utf8Length(name), runs: new Map(), pruned: [] };
       this.#jobs.set(name, job);
       this.#bytes += floorBytes(job);
     }
