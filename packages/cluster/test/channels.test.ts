@@ -1,9 +1,10 @@
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { z } from 'zod';
+import { Messenger } from '../src/messages/messenger.ts';
 import { World, warningsOf } from './support/world.ts';
 
-async function three() {
-  const world = new World();
+async function three(link = {}) {
+  const world = new World(1, link);
   const processes = await world.start(['a', 'b', 'c']);
   const [a, b, c] = processes.map(({ cluster }) => cluster);
   const heard: unknown[] = [];
@@ -112,4 +113,104 @@ test('a name of 1,024 characters works, and a longer one is refused', async () =
   expect(heard).toEqual(['b 1']);
   await expect(async () => b.subscribe(`${name}x`, () => {})).rejects.toThrow('1024');
   expect(() => a.publish(`${name}x`, 1)).toThrow('1024');
+});
+
+/** Subscribes `a` to many channels, and counts the names that are sent from then on. */
+async function manyChannels(length = 45_000) {
+  const parts = await three({ latencyMs: [5, 10] });
+  const { world, a, heard } = parts;
+  const names = Array.from({ length }, (_, at) => `doc-${at}`.padStart(40));
+  const subscriptions = await world.runtime.settle(
+    Promise.all(names.map((name) => a.subscribe(name, (data) => heard.push(data)))),
+  );
+  await world.runtime.runFor(1000);
+  const sent = { total: 0, unanswered: 0, mostUnanswered: 0 };
+  const { request } = Messenger.prototype;
+  const spy = vi.spyOn(Messenger.prototype, 'request');
+  onTestFinished(() => spy.mockRestore());
+  spy.mockImplementation(function (to, topic, data, options) {
+    const count = topic === '@ml/channels/change' ? data[1].length : 0;
+    sent.total += count;
+    sent.unanswered += count;
+    sent.mostUnanswered = Math.max(sent.mostUnanswered, sent.unanswered);
+    return request.call(this, to, topic, data, options).finally(() => {
+      sent.unanswered -= count;
+    });
+  });
+  const untilSent = async (count) => {
+    while (sent.total < count) await world.runtime.runFor(1);
+  };
+  return { names, subscriptions, sent, untilSent, ...parts };
+}
+
+test('a new member gets a long list once, and a slice at a time', async () => {
+  const { world, names, sent } = await manyChannels();
+  const [{ cluster: late }] = await world.start(['new']);
+  expect(names.every((name) => late.subscribers(name).length === 1)).toBe(true);
+  expect(sent).toEqual({ total: names.length, unanswered: 0, mostUnanswered: 10_000 });
+});
+
+test.each([9000, 45_000])('no message is lost while a list of %i is on its way', async (length) => {
+  const { world, names, heard } = await manyChannels(length);
+  const { cluster: late } = await world.runtime.settle(world.startOne('new'));
+  const published = Array.from({ length: 300 }, (_, at) => at);
+  for (const each of published) {
+    for (const name of [names[0], names.at(-1)]) late.publish(name, each);
+    await world.runtime.runFor(1);
+  }
+  await world.runtime.runFor(1000);
+  expect(heard).toEqual(published.flatMap((each) => [each, each]));
+});
+
+test('what changes between the slices of a list reaches the new member', async () => {
+  const { world, a, names, subscriptions, untilSent, listen } = await manyChannels();
+  const joining = world.startOne('new');
+  await untilSent(1);
+  for (const at of [0, -1]) subscriptions.at(at).unsubscribe();
+  await listen(a, 'added');
+  const { cluster: late } = await world.runtime.settle(joining);
+  await world.runtime.runFor(1000);
+  const counts = [names[0], names.at(-1), names.at(-2), 'added'].map(
+    (name) => late.subscribers(name).length,
+  );
+  expect(counts).toEqual([0, 0, 1, 1]);
+});
+
+test('a list ends when its receiver is gone', async () => {
+  const { world, names, sent, untilSent } = await manyChannels();
+  const late = await world.runtime.settle(world.startOne('new'));
+  await untilSent(1);
+  late.kill();
+  await world.runtime.runFor(30_000);
+  expect(sent.total).toBeLessThan(names.length);
+  expect(sent.unanswered).toBe(0);
+});
+
+test('after a partition a long list replaces the old one, and no message is lost meanwhile', async () => {
+  const { world, processes, b, names, subscriptions, heard } = await manyChannels();
+  const cut = world.network.partition([processes[0].host], [processes[1].host, processes[2].host]);
+  await world.runtime.runFor(8000);
+  subscriptions[0].unsubscribe();
+  cut[Symbol.dispose]();
+  const published = Array.from({ length: 3000 }, (_, at) => at);
+  for (const each of published) {
+    b.publish(names.at(-1), each);
+    await world.runtime.runFor(5);
+  }
+  await world.runtime.runFor(1000);
+  expect(heard).toEqual(published);
+  expect([names[0], names.at(-1)].map((name) => b.subscribers(name).length)).toEqual([0, 1]);
+});
+
+test('a subscriber with a long list hears that a member which returns may have skipped channels', async () => {
+  const { world, processes, a } = await manyChannels();
+  const drops: unknown[] = [];
+  void (async () => {
+    for await (const event of a.events()) if (event.type === 'dropped') drops.push(event.from.name);
+  })();
+  const cut = world.network.partition([processes[1].host], [processes[0].host, processes[2].host]);
+  await world.runtime.runFor(8000);
+  cut[Symbol.dispose]();
+  await world.runtime.runFor(15_000);
+  expect(drops).toEqual(['b']);
 });
