@@ -20,7 +20,8 @@ async function spike({ peers, count, periodS, hasTls, turnsMs = [100, 1000, 3000
   const config = { heartbeatPeriodMs: periodS * 1000, heartbeatTimeoutMs: periodS * 5000 };
   const ours = [];
   const start = async (name, count, turnMs, join) => {
-    const plan: Plan = { name, count, turnMs, config, kv: { join, tls: hasTls && files.paths } };
+    const kv = { join, ...(hasTls && { tls: files.paths }) };
+    const plan: Plan = { name, count, turnMs, config, kv };
     const args = [...FROM_SOURCE, PROGRAM, JSON.stringify(plan)];
     const member = cleanup.use(
       await ManagedProcess.start({ name, command: process.execPath, args }),

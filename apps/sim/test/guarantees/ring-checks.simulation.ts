@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { mlSim } from '../ml-sim.ts';
 import { program } from '../program/program.ts';
 
-const OPTIONS = "{ join: 'dns+workers:7946', codecs: [ringCodec] }";
+const OPTIONS = "{ join: 'dns+workers:7946', secret: 'plaintext', codecs: [ringCodec] }";
 
 /** Runs a worker through the default schedule. `store` and `change` can plant a fault in its store and its ring. */
 async function run({ options = OPTIONS, store = 'kv', change = '' }) {
@@ -38,7 +38,7 @@ test.each([
 test.each([
   [
     'has no seeds',
-    { options: '{ codecs: [ringCodec] }' },
+    { options: "{ secret: 'plaintext', codecs: [ringCodec] }" },
     'ready members that reach each other name the same owners',
   ],
   [

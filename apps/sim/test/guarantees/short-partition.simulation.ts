@@ -13,7 +13,8 @@ test.each(
 )(
   'with the defaults of joinMemberlist(), a short partition heals within 30 s (%s, seed %i)',
   async (JOIN, seed) => {
-    const sim = await simulate({ program, seed, replicas: 6, env: { KIND: 'memberlist', JOIN } });
+    const env = { KIND: 'memberlist', JOIN, SECRET: 'plaintext' };
+    const sim = await simulate({ program, seed, replicas: 6, env });
     const counts = () =>
       internalsOf(sim).fleet.running.map((one) => one.process.joins.memberlist.members().length);
     await sim.until(() => counts().every((count) => count === 6));

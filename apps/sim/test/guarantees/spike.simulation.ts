@@ -4,12 +4,13 @@ import { simulate } from '../../src/test/index.ts';
 import { internalsOf } from '../../src/world/program/simulation.ts';
 
 const program = fileURLToPath(new URL('worker.mjs', import.meta.url));
+const NETWORK = { JOIN: 'dns+workers.internal:7946', SECRET: 'plaintext' };
 const KEYS = Array.from({ length: 50 }, (_, at) => `key-${at}`);
 
 test.each(['kv', 'cluster'].flatMap((kind) => ['300ms', '1s', '3s'].map((turn) => [kind, turn])))(
   'a member of %s whose turns take %s keeps its place and its keys, and warns once',
   async (KIND, turn) => {
-    const sim = await simulate({ program, env: { KIND, JOIN: 'dns+workers.internal:7946' } });
+    const sim = await simulate({ program, env: { KIND, ...NETWORK } });
     await sim.advance('10s');
     const views = () =>
       internalsOf(sim).fleet.running.map((replica) => {
@@ -33,7 +34,7 @@ test.each(['kv', 'cluster'].flatMap((kind) => ['300ms', '1s', '3s'].map((turn) =
 test.each(['kv', 'cluster'].flatMap((kind) => ['13s', '25s'].map((hang) => [kind, hang])))(
   'a member of %s that wakes from a hang of %s takes no keys of the others',
   async (KIND, hang) => {
-    const sim = await simulate({ program, env: { KIND, JOIN: 'dns+workers.internal:7946' } });
+    const sim = await simulate({ program, env: { KIND, ...NETWORK } });
     await sim.advance('10s');
     const [{ process }] = internalsOf(sim).fleet.running;
     const owners = () => KEYS.map((key) => process.joins.rings[0].joined.owner(key).id);

@@ -2,6 +2,7 @@ import { dirname, join } from 'node:path';
 import { expect, test } from 'vitest';
 import { GuaranteeWatch } from '../../src/swarm/program/guarantees/watch.ts';
 import { simulate } from '../../src/test/index.ts';
+import { internalsOf } from '../../src/world/program/simulation.ts';
 import { mlSim } from '../ml-sim.ts';
 import { program } from '../program/program.ts';
 import { OPTION_RULES } from './option-rules.ts';
@@ -18,7 +19,7 @@ const worker = (body) =>
     import { setTimeout as sleep } from 'node:timers/promises';
     import { joinKv } from '@ml/kv/node';
     import { joinRing } from '@ml/ring';
-    const kv = await joinKv({ join: 'dns+workers:7946' });
+    const kv = await joinKv({ join: 'dns+workers:7946', secret: 'plaintext' });
     const ring = await joinRing({ kv, name: 'workers' });
     const keys = Array.from({ length: 24 }, (_, at) => at + '-shard');
     const poll = (key, { signal }) => sleep(1e9, undefined, { signal });
@@ -39,7 +40,8 @@ async function run(body, ...flags) {
 test.each([
   [
     'has several calls for the same keys',
-    `for (const balance of [isFirst, !isFirst]) ring.runPerKey(keys.values(), poll, { balance });
+    `for (const balance of [isFirst, !isFirst])
+       ring.runPerKey(keys.values(), poll, { balance, handover: { name: String(balance) } });
      ring.runPerKey([], () => {}).setKeys(keys.values());`,
   ],
   [
@@ -77,19 +79,19 @@ test.each([
   expect([code, failed]).toEqual([1, expect.arrayContaining(checks)]);
 });
 
-test('a task may drain only with handover, which the failure names', async () => {
+test('a task may drain until handover.timeoutMs, which the failure names', async () => {
   const body = (options) =>
     `stop = () => kv.shutdown(); ring.runPerKey(keys, drain(3000), ${options});`;
-  const plain = await run(body('{}'));
-  expect([plain.code, plain.out]).toEqual([1, expect.stringContaining('the option handover')]);
-  const { code, out, warnings } = await run(body('{ handover: {} }'));
+  const hasty = await run(body('{ handover: { timeoutMs: 500 } }'));
+  expect([hasty.code, hasty.out]).toEqual([1, expect.stringContaining('raise handover.timeoutMs')]);
+  const { code, out, warnings } = await run(body('{}'));
   expect([code, warnings, out]).toEqual([0, [], expect.stringContaining(`ok    ${IN_ORDER}`)]);
 });
 
 test('a handover that does not wait fails, although it overlaps for less than a sample', async () => {
   const { failed } = await run(`
     kv.port.tasks.hold = () => ({ acquire: (go) => go(), waitingFor: () => [], [Symbol.dispose]() {} });
-    ring.runPerKey(keys, drain(50), { handover: {} });`);
+    ring.runPerKey(keys, drain(50));`);
   expect(failed).toEqual([IN_ORDER]);
 });
 
@@ -126,12 +128,16 @@ test.each([
 
 test("the search's rules catch options that have no effect, and a stale value", async () => {
   const file = worker(`
-    const options = {};
-    ring.runPerKey(keys, poll, options);
-    Object.assign(options, { balance: true, maxTasks: 2 });
     ring.stored = new Map(keys.map((key) => [key, 'new']));
-    ring.running = new Map([[keys[0], 'old']]);`);
+    ring.running = new Map();
+    ring.runPerKey(keys, (key, context) => {
+      ring.running.set(key, 'old');
+      return poll(key, context).finally(() => ring.running.delete(key));
+    });`);
   const sim = await simulate({ program: file });
+  for (const { process } of internalsOf(sim).fleet.running)
+    for (const [call] of process.joins.rings[0].tasks.values())
+      Object.assign(call.options, { balance: true, maxTasks: 2 });
   const { violations } = new GuaranteeWatch(sim, OPTION_RULES);
   await sim.advance('5s');
   expect([...violations.keys()]).toEqual(OPTION_RULES);

@@ -52,7 +52,7 @@ const PROGRESS_MS = 500;
 /** How long a run goes on after a request has failed, to see whether the replica serves it later. */
 const AFTER_FAILURE_MS = 5000;
 const TASK_ADVICE =
-  'A task must end when its signal aborts, and all replicas need the same balance and handover options. If a task needs time to drain, give runPerKey() the option handover, with a timeoutMs above that time. To accept this, add --no-task-checks.';
+  'A task must end when its signal aborts, and all replicas need the same balance and handover options. If a task needs longer to drain, raise handover.timeoutMs. To accept this, add --no-task-checks.';
 
 /** The name of the check of named requests. */
 export const SERVES_TEXT = 'every request succeeds in time, unless a fault excuses it';
