@@ -214,3 +214,21 @@ test('a subscriber with a long list hears that a member which returns may have s
   await world.runtime.runFor(15_000);
   expect(drops).toEqual(['b']);
 });
+
+test('a member that is heard before it can be reached again gets the list', async () => {
+  const counts: number[][] = [];
+  for (let seed = 1; seed <= 12; seed += 1) {
+    const world = new World(seed, { latencyMs: [5, 10] });
+    const [c, a, b] = await world.start(['c', 'a', 'b']);
+    const old = await world.runtime.settle(a.cluster.subscribe('old', () => {}));
+    const cut = world.network.block([a.host], [b.host, c.host]);
+    await world.runtime.runFor(12_000);
+    old.unsubscribe();
+    await world.runtime.settle(a.cluster.subscribe('new', () => {}));
+    cut[Symbol.dispose]();
+    await world.runtime.runFor(15_000);
+    for (const { cluster } of [b, c])
+      counts.push(['old', 'new'].map((name) => cluster.subscribers(name).length));
+  }
+  expect(counts).toEqual(counts.map(() => [0, 1]));
+});
