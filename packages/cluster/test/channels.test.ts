@@ -232,3 +232,17 @@ test('a member that is heard before it can be reached again gets the list', asyn
   }
   expect(counts).toEqual(counts.map(() => [0, 1]));
 });
+
+test.each([9000, 45_000])('a member that was paused skips none of %i channels', async (length) => {
+  const { world, processes, b, names, heard } = await manyChannels(length);
+  const pause = processes[1].freeze();
+  await world.runtime.runFor(10_000);
+  pause[Symbol.dispose]();
+  const published = Array.from({ length: 1500 }, (_, at) => at);
+  for (const each of published) {
+    for (const name of [names[0], names.at(-1)]) b.publish(name, each);
+    await world.runtime.runFor(1);
+  }
+  await world.runtime.runFor(1000);
+  expect(heard).toEqual(published.flatMap((each) => [each, each]));
+});
