@@ -246,3 +246,12 @@ test.each([9000, 45_000])('a member that was paused skips none of %i channels', 
   await world.runtime.runFor(1000);
   expect(heard).toEqual(published.flatMap((each) => [each, each]));
 });
+
+test('a list that takes a little longer than a request may is sent once', async () => {
+  const { world, processes, names, sent } = await manyChannels();
+  world.network.setLink(processes[0].host, '10.0.0.4', { latencyMs: 5, bytesPerSecond: 380_000 });
+  const { cluster: late } = await world.runtime.settle(world.startOne('new'));
+  late.publish('other', 1);
+  await world.runtime.runFor(30_000);
+  expect(sent.total).toBe(names.length);
+});
