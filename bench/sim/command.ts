@@ -12,7 +12,7 @@ import { sized } from '../lib/quick.ts';
 /** A run of `ml-sim run`. */
 export interface CommandTask {
   readonly name: string;
-  readonly source: string;
+  readonly sourceFor: (checkout: string) => string;
   readonly replicas: number;
 }
 
@@ -25,13 +25,19 @@ const REPORT_CPU = `process.on('exit', () => require('node:fs').writeFileSync('c
 /** In a smoke test, replaces the deploys and faults that a program gets by default. */
 const QUICK_SCENARIO = '{ description: A start., program: app.mjs, nodes: 3, duration: 10s }';
 
-const read = (path: string): string => readFileSync(join(REPOSITORY_DIR, path), 'utf8');
+const read = (checkout: string, path: string): string => readFileSync(join(checkout, path), 'utf8');
 const [, readme = ''] =
-  /#region cron -->\s*```js\n(.*?)```/s.exec(read('packages/cluster/README.md')) ?? [];
+  /#region cron -->\s*```js\n(.*?)```/s.exec(read(REPOSITORY_DIR, 'packages/cluster/README.md')) ??
+  [];
 
 export const COMMAND_TASKS: readonly CommandTask[] = [
-  { name: 'command-readme', source: readme, replicas: 3 },
-  { name: 'command-50', source: read('bench/sim/cron-program.ts'), replicas: 50 },
+  { name: 'command-readme', sourceFor: () => readme, replicas: 3 },
+  // Each commit has its own way to ask for clear text.
+  {
+    name: 'command-50',
+    sourceFor: (checkout) => read(checkout, 'bench/sim/cron-program.ts'),
+    replicas: 50,
+  },
 ];
 
 /** Runs the tasks beside an earlier commit, and prints the results. Returns how many missed a target. */
@@ -61,13 +67,13 @@ export async function benchCommands(tasks: readonly CommandTask[]): Promise<numb
 }
 
 async function measure(
-  { name, source, replicas }: CommandTask,
+  { name, sourceFor, replicas }: CommandTask,
   checkout: string,
 ): Promise<{ cpuS: number; firstLineS: number }> {
   const cwd = mkdtempSync(join(tmpdir(), 'ml-bench-'));
   try {
     symlinkSync(join(checkout, 'apps/sim/node_modules'), join(cwd, 'node_modules'));
-    writeFileSync(join(cwd, 'app.mjs'), source);
+    writeFileSync(join(cwd, 'app.mjs'), sourceFor(checkout));
     writeFileSync(join(cwd, 'cpu.cjs'), REPORT_CPU);
     writeFileSync(join(cwd, 'quick.yaml'), QUICK_SCENARIO);
     const command = [
