@@ -5,6 +5,12 @@ import { RealRun } from './product-scenarios/real-run.ts';
 import { NODES, SITUATIONS } from './product-scenarios/situations.ts';
 
 const SEEDS = 20;
+/** Gives ml-server the defaults of Pyroscope's ingesters. */
+const INGESTER_RING = {
+  'ring.lifecycler': 'classic',
+  'ring.replication-factor': 1,
+  'ring.heartbeat-timeout': '1m',
+};
 /** A real time may lie this far outside the range of the simulated ones: one probe interval, plus half of that range. */
 const toleranceMs = (rangeMs) => 5000 + rangeMs / 2;
 
@@ -14,7 +20,7 @@ function scenarioOf(situation, product, seed = 1) {
   const software = product
     ? { product, config, nodes: [{ count: NODES, component }], assert }
     : {
-        config: flags,
+        config: { ...INGESTER_RING, ...flags },
         nodes: NODES,
         assert: assert.map((text) => text.replace(' in store-gateway', '')),
       };

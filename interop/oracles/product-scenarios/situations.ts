@@ -134,7 +134,6 @@ export const SITUATIONS: readonly Situation[] = [
       'instances in store-gateway == 4 at 75s': true,
       'instances in store-gateway == 2 within 80s after 30s': true,
     },
-    differs: true,
   },
   {
     name: 'a start while DNS is down',
