@@ -73,9 +73,9 @@ test.each([[['a']], [['a', 'b']]])(
   },
 );
 
-test('a silent address delays a cold start by 45 s, and a later member not at all', async () => {
+test('a silent address in a fixed list delays a cold start by 45 s, and a later member not at all', async () => {
   const world = new World();
-  const { options } = dns('10.0.0.1', '10.0.0.2', '10.0.0.3', '10.0.0.9');
+  const options = { join: ['10.0.0.1', '10.0.0.2', '10.0.0.3', '10.0.0.9'] };
   world.network.partition(['10.0.0.9'], ['10.0.0.1', '10.0.0.2', '10.0.0.3']);
   const [a] = await world.start(['a', 'b'], options);
   await world.runtime.runFor(40_000);
@@ -174,7 +174,7 @@ test.each([[[]], [['10.0.0.9']]])(
     const world = new World();
     world.network.partition(['10.0.0.1'], ['10.0.0.9']);
     const { cluster } = await world.runtime.settle(
-      world.startOne('a', dns('10.0.0.1', ...dead).options),
+      world.startOne('a', { ...dns('10.0.0.1').options, join: ['dns+shop:7946', ...dead] }),
     );
     const calls = Promise.all([
       cluster.map('flags').set('beta', true, { waitForReplicas: true }),
@@ -255,7 +255,7 @@ test('the last member does not wait for one that has left, and not for ever for 
 test('a member that joins itself before and after a silent address does not take itself for unreachable', async () => {
   const world = new World();
   world.network.partition(['10.0.0.1'], ['10.0.0.9']);
-  const { options } = dns('10.0.0.1', '10.0.0.9');
+  const options = { join: ['10.0.0.1', '10.0.0.9'] };
   const [a] = await world.start(['a'], { ...options, gossip: { streamTimeoutMs: 10_000 } });
   await world.runtime.runFor(45_000);
   expect(a.cluster.status()).toMatchObject({ ready: true });

@@ -18,9 +18,9 @@ test.each([
     { host: LOOPBACK, join: [LOOPBACK], mayBeUnlisted: true },
     [0, 0, 0],
   ],
-  ['its own IP', { join: ['10.0.0.1'] }, [15, 15, 15]],
-  ['a name that lists it', { lookUp: async () => ['10.0.0.1'] }, [15, 15, 15]],
-  ['itself and a silent seed', { join: ['10.0.0.1', '10.0.0.2'] }, [45, 45, 45]],
+  ['its own IP', { join: ['10.0.0.1'] }, [15, 15, 15.1]],
+  ['a name that lists it', { lookUp: async () => ['10.0.0.1'] }, [15, 15, 15.1]],
+  ['itself and a silent seed', { join: ['10.0.0.1', '10.0.0.2'] }, [45, 45, 45.1]],
   [
     'itself and two silent seeds',
     { join: ['10.0.0.1', '10.0.0.2', '10.0.0.3'] },

@@ -47,11 +47,13 @@ export async function keepJoined(
   const log = new LimitedLog(runtime, { intervalMs: LOG_INTERVAL_MS });
   const closed = new AbortController();
   const ownAddress = (): string => formatAddress(memberlist.self.address);
+  /** The schedule asks for the members while the memberlist is still being created. */
+  let created: Memberlist | undefined;
   const schedule = new JoinSchedule({
     ...options,
     signal: closed.signal,
     join: (addresses, wait) => memberlist.join(addresses, wait),
-    members: () => memberlist.members(),
+    members: () => created?.members() ?? [],
     unreachableAt: () => (memberlist.isReachable ? undefined : ownAddress()),
     isOwn: (address) => address === ownAddress(),
     // No store waits for data.
@@ -72,6 +74,7 @@ export async function keepJoined(
       return options.onEvent?.(event); // the driver handles a rejection
     },
   });
+  created = memberlist;
   onAbort(memberlist.closed, ({ reason }) => closed.abort(reason));
   const first = seeds.entries.length > 0 ? schedule.atStart() : Promise.resolve();
   // The first attempt rejects only when the memberlist is closed.

@@ -1,6 +1,6 @@
 import { DnsLookupError } from '@ml/dns-discovery';
 import { expect, test } from 'vitest';
-import { type JoinFacts, joinStateOf } from '../../src/join/state.ts';
+import { type JoinFacts, joinStateOf, unreachable } from '../../src/join/state.ts';
 
 const facts: JoinFacts = {
   entries: ['dns+a:1'],
@@ -21,6 +21,12 @@ const resolution = { addresses: [], failures: [], notFound: [] };
 
 test.each<[string, Partial<JoinFacts>, string]>([
   ['nothing to join', { entries: [] }, 'alone'],
+  [
+    'nothing to join, at an address that others may dial',
+    { entries: [], mayBeSeed: true, upMs: 2999 },
+    'onlyItself: other members may be about to dial this seed',
+  ],
+  ['nothing to join, and no dial for 3 s', { entries: [], mayBeSeed: true, upMs: 3000 }, 'alone'],
   ['a second member', { hasPeerState: true }, 'joined'],
   [
     'a second member and a failing lookup',
@@ -31,11 +37,6 @@ test.each<[string, Partial<JoinFacts>, string]>([
     'a second member and a busy seed',
     { hasPeerState: true, busySeed: 'h:1' },
     'busySeed: the seed h:1 accepts connections, but has not answered yet',
-  ],
-  [
-    'an address that nobody can reach, whoever is there',
-    { hasPeerState: true, unreachableAt: '10.9.9.9:7946' },
-    'unreachable: no other member can reach this node at 10.9.9.9:7946; check the advertised address and firewalls',
   ],
   [
     'no answer of DNS yet, for however long',
@@ -92,7 +93,7 @@ test.each<[string, Partial<JoinFacts>, string]>([
       isCutOff: true,
       upMs: 600_000,
     },
-    'noAnswer: the join entries list 10.0.0.2:1, which has not answered yet; most seeds are silent, so a cluster may be hidden behind them: check firewalls, start the seeds, or remove dead ones from the join entries',
+    'noAnswer: the join entries list 10.0.0.2:1, which has not answered yet; a cluster may be hidden behind the silent seeds: check firewalls, start the seeds, or remove dead ones from the join entries and from DNS',
   ],
   [
     'only itself, and a failing lookup',
@@ -113,4 +114,15 @@ test.each<[string, Partial<JoinFacts>, string]>([
   ],
 ])('with %s the verdict is right', (_name, more, expected) => {
   expect(verdict(more)).toBe(expected);
+});
+
+test.each([
+  [undefined, 'check the advertised address and firewalls'],
+  ['other', 'other answers there, so advertise another address'],
+])('the reason for an unreachable address names its holder %s', (holder, cure) => {
+  expect(unreachable('10.9.9.9:7946', holder)).toEqual({
+    type: 'unknown',
+    cause: 'unreachable',
+    reason: `no other member can reach this node at 10.9.9.9:7946; ${cure}`,
+  });
 });

@@ -1,6 +1,6 @@
 import { errorMessage } from '@ml/runtime';
 import { assertNever } from '@ml/runtime/internal';
-import type { MemberlistKv } from './memberlist-kv.ts';
+import type { KvState } from './lifecycle.ts';
 
 /** The first step of joining that a member has not completed. */
 export type JoinStage =
@@ -17,12 +17,19 @@ export type JoinStage =
   /** Starting failed, or joining was given up. */
   | 'failed';
 
+/** Why a member is not ready. */
+export interface JoinObstacle {
+  readonly stage: JoinStage;
+  readonly reason: string;
+}
+
 /** Whether the member has joined its cluster, and if not, what it is waiting for. */
 export type JoinReadiness =
   | { readonly type: 'ready' }
-  | { readonly type: 'waiting'; readonly stage: JoinStage; readonly reason: string };
+  | ({ readonly type: 'waiting' } & JoinObstacle);
 
-const STAGES = {
+/** The stage for each `cause` of a join state. */
+export const STAGES = {
   unreachable: 'reach',
   dnsFailure: 'dns',
   noAddress: 'dns',
@@ -31,8 +38,11 @@ const STAGES = {
   onlyItself: 'join',
 } as const;
 
-/** A started member is ready when it has joined, or is the first of its cluster. S-30 */
-export function readinessOf(kv: MemberlistKv): JoinReadiness {
+/** A running member is ready when it has the cluster's data or is the first, and other members can reach it. S-30 */
+export function readinessOf(kv: {
+  readonly state: KvState;
+  readonly port: { readonly joinObstacle: JoinObstacle | undefined };
+}): JoinReadiness {
   const { state } = kv;
   switch (state.type) {
     case 'new':
@@ -44,9 +54,8 @@ export function readinessOf(kv: MemberlistKv): JoinReadiness {
       return { type: 'waiting', stage: 'stopping', reason: 'the node is leaving' };
     case 'starting':
     case 'running': {
-      const { joinState } = kv;
-      if (joinState.type !== 'unknown') return { type: 'ready' };
-      return { type: 'waiting', stage: STAGES[joinState.cause], reason: joinState.reason };
+      const obstacle = kv.port.joinObstacle;
+      return obstacle === undefined ? { type: 'ready' } : { type: 'waiting', ...obstacle };
     }
     default:
       return assertNever(state);

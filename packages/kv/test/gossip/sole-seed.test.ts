@@ -21,7 +21,7 @@ async function fleet(size, host = '127.0.0.1', options = {}) {
     host,
     port: PORT + [...Array(size).keys()].find((at) => !down.has(at)),
   });
-  const start = (at) => {
+  const start = (at, own = {}) => {
     down.delete(at);
     const transport = network.transport({ host, port: PORT + at });
     const dial = transport.dial.bind(transport);
@@ -47,6 +47,7 @@ async function fleet(size, host = '127.0.0.1', options = {}) {
         dns: { resolve: async () => ({ addresses: [], failures: [], notFound: [] }) },
         resolveHost: async () => [],
         ...options,
+        ...own,
       }),
     );
   };
@@ -74,6 +75,16 @@ test.each([
   expect(await read(await start(0))).toBe(true);
 });
 
+test.each([0, 120_000])(
+  'a seed without seeds of its own that returns after %i ms reads the values',
+  async (awayMs) => {
+    const { runtime, seed, start, read } = await fleet(3, '10.0.0.1');
+    await runtime.settle(seed.shutdown());
+    await runtime.runFor(awayMs);
+    expect(await read(await start(0, { join: [], mayBeSeed: true }))).toBe(true);
+  },
+);
+
 test('an answer of the process that has left does not end the dialling', async () => {
   const { runtime, seed, start, read } = await fleet(2);
   await runtime.settle(seed.leave());
@@ -94,12 +105,12 @@ test('without persistent connections, a seed that has crashed is dialled once it
   expect(await read(await start(0))).toBe(true);
 });
 
-test('three members dial, less often after a minute, and no more when it is back', async () => {
+test('three members dial each second, also after a minute, and no more when the seed is back', async () => {
   const { runtime, seed, start, during } = await fleet(8, '10.0.0.1');
   await runtime.settle(seed.shutdown());
   expect((await during(50_000)).dials / 50).toBeCloseTo(3, 0);
   await runtime.runFor(15_000);
-  expect((await during(20_000)).dials).toBe(6);
+  expect((await during(20_000)).dials).toBe(60);
   const back = await start(0);
   expect((await during(11_000)).streams).toBeLessThanOrEqual(3);
   expect([back.memberlist.memberCount, (await during(20_000)).dials]).toEqual([8, 0]);
