@@ -191,6 +191,14 @@ test('a batch is written in its order, and checked as single writes are', async 
   expect(await a('GET', '')).toEqual([{ key: 'k', value: 2 }]);
 });
 
+test('a PUT answers with the ETag that a GET gives', async () => {
+  const pages = pagesOf(cluster.members[0], cluster);
+  const request = { url: '/api/v1/kv/k', headers: { host } };
+  const put = await pages.inject({ ...request, method: 'PUT', payload: '{ "a": 1.0 }' });
+  expect(put.headers.etag).toMatch(/^".+"$/);
+  expect((await pages.inject(request)).headers.etag).toBe(put.headers.etag);
+});
+
 test('a write that names the version it replaces is refused if this node has another', async () => {
   const a = at(0);
   expect(await a('PUT', '/k?replaces=none', '1')).toEqual({ key: 'k', value: 1 });
