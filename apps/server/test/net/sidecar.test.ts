@@ -47,7 +47,6 @@ test('a program reads the values with jsonLww, and a watcher sees what it change
   await using program = await joinKv({
     host: '127.0.0.1',
     port: 0,
-    codecs: [codec],
     join,
     log: false,
   });

@@ -43,10 +43,11 @@ test('one bad item in a full state costs only that item, and is counted and logg
     `{"a":{"t":1,"v":{"port":1}},"bad":{"t":1,"v":{}},"z":{"t":1,"v":{"port":2}}}`,
   );
   await peer.push(node, { key: 'k', codec: 'map', value });
-  expect((await node.kv.client(strict).get('k'))?.entries()).toEqual([
-    ['a', { port: 1 }],
-    ['z', { port: 2 }],
-  ]);
+  const map = await node.kv.client(strict).get('k');
+  expect([map.get('a'), map.get('z')]).toEqual([{ port: 1 }, { port: 2 }]);
+  expect([...map.items.keys()]).toEqual(['a', 'bad', 'z']);
+  for (const read of [() => map.get('bad'), () => map.entries(), () => map.items.get('bad').value])
+    expect(read).toThrow('the value of "bad" is refused');
   const labels = { via: 'push_pull', reason: 'bad_items' };
   expect(node.metrics.value('ml_kv_rejected_pairs_total', labels)).toBe(1);
   const lines = cluster.log.lines.filter(
