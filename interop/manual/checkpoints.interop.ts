@@ -11,16 +11,14 @@ import { INTEROP_DIR, REPOSITORY_DIR } from '../harness/paths.ts';
 import { scratchFolder } from '../harness/scratch.ts';
 
 const SOON = { timeout: 60_000 };
-const SCHEMA = '{ parse: ({ run, from }) => ({ run: run.toFixed(), from }) }';
 
-/** The README's program, with a seed and a schema. It prints each offset, and runs until SIGTERM. */
+/** The README's program, with a seed. It prints each offset, and runs until SIGTERM. */
 function buildWorker(seed) {
   const readme = readFileSync(join(REPOSITORY_DIR, 'packages/ring/README.md'), 'utf8');
   const program = codeBlocks(readme)
-    .find(({ code }) => code.includes('checkpointPrefix'))
+    .find(({ code }) => code.includes('checkpoints: offsets'))
     .code.replace('port: 0', `port: 0, name: process.argv[2], join: '${seed}'`)
-    .replace("prefix: 'topics/'", `$&, schema: ${SCHEMA}`)
-    .replace('offset++', 'console.log(offset++)')
+    .replace(/console\.log\(.*/, 'console.log(offset);')
     .replace(
       /await topics\.set.*/s,
       "process.once('SIGTERM', () => kv.shutdown()); console.error('started');",
@@ -33,7 +31,7 @@ function buildWorker(seed) {
   });
 }
 
-test('a checkpoint outlasts a deploy and a refused value, and can be rewound and removed', async () => {
+test('a checkpoint outlasts a deploy and a refused value, and goes with its key', async () => {
   await using kv = await joinKv({ host: '127.0.0.1', port: 0, log: false });
   await using cleanup = new Cleanup();
   const [values, file, workers] = [kv.values(), await buildWorker(kv.identity.addr), []];
@@ -41,7 +39,7 @@ test('a checkpoint outlasts a deploy and a refused value, and can be rewound and
   const progress = () =>
     expect.poll(() => offsets().length, SOON).toBeGreaterThan(offsets().length + 3);
 
-  await values.set('topics/orders', { run: 1, from: 1000 });
+  await values.set('topics/orders', { batch: 1 });
   for (const name of ['a', 'b', 'c']) {
     const program = { name, command: process.execPath, args: [file, name] };
     workers.push(cleanup.use(await ManagedProcess.start(program)));
@@ -49,16 +47,13 @@ test('a checkpoint outlasts a deploy and a refused value, and can be rewound and
     await workers.at(-2)?.stop(SOON.timeout);
     await progress();
   }
-  await values.set('topics/orders', { rum: 1 });
-  await workers.at(-1).line(/the schema refuses/);
-  const unsaved = async () => 1000 + offsets().length - (await values.get('offsets/orders')).offset;
-  await expect.poll(unsaved, SOON).toBe(0);
-  await values.set('topics/orders', { run: 1, from: 1000 });
+  await values.set('topics/orders', { bacth: 1 });
+  await workers.at(-1).line(/its last good value/);
   await progress();
-  expect(offsets()).toEqual(offsets().map((_, at) => 1000 + at));
+  await values.set('topics/orders', { batch: 1 });
+  await progress();
+  expect(offsets()).toEqual([...offsets().keys()]);
 
-  await values.set('topics/orders', { run: 2, from: 7 });
-  await workers.at(-1).line(/^7$/);
   await values.delete('topics/orders');
   await expect.poll(() => values.list(), SOON).toEqual([]);
   await workers.at(-1).stop(SOON.timeout);

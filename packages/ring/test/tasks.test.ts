@@ -49,12 +49,15 @@ describe('keys from the store', () => {
     expect(tasks.events).toEqual(['x=1', 'y=null', 'x changed', 'x=2', 'x removed', 'y shutdown']);
   });
 
-  test('a value that the schema refuses has no task', async () => {
+  test('a value that the schema refuses does not end its task', async () => {
     const { ring, sites, write, warnings } = await single({ parse: (text) => text.toUpperCase() });
     const { events } = serve(ring, sites);
     for (const value of ['a', 1, 'b']) await write('x', value);
-    expect(events).toEqual(['x=A', 'x removed', 'x=B']);
-    expect(warnings()).toEqual([expect.stringContaining('the schema refuses')]);
+    expect(events).toEqual(['x=A', 'x changed', 'x=B']);
+    expect(warnings()).toEqual([
+      expect.stringContaining('the schema refuses'),
+      expect.stringContaining('last good value'),
+    ]);
   });
 
   test('a retry gets the stored value, whatever the failed task did to its own', async () => {

@@ -19,6 +19,20 @@ export function newerCheckpoint(store: KvStore, question: Question): Uint8Array 
   return store.encode(VALUES_KEY, entry, new LwwMap(new Map([[key, item]])));
 }
 
+/** The keys that were deleted under one prefix, and still have a checkpoint under the other. */
+export function orphanedCheckpoints(
+  store: KvStore,
+  keyPrefix: string,
+  checkpointPrefix: string,
+): readonly string[] {
+  const { values, tombstones } = valuesIn(store);
+  return tombstones
+    .cells()
+    .filter(({ name }) => name.startsWith(keyPrefix))
+    .map(({ name }) => name.slice(keyPrefix.length))
+    .filter((key) => values.get(checkpointPrefix + key) !== undefined);
+}
+
 /** Returns whether the store now has this checkpoint or a newer one. @throws {WireError} */
 export function mergeCheckpoint(store: KvStore, bytes: Uint8Array, ip: string): boolean {
   const pair = decodeKeyValuePair(bytes);

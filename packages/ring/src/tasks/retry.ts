@@ -8,6 +8,8 @@ export interface RetryOptions {
   readonly signal: AbortSignal;
   /** Gets each error but those that only report the abort. It must not throw. */
   readonly report: (error: unknown) => void;
+  /** The reason with which the signal of a call aborts when the call has thrown. Default: the error. */
+  readonly reasonFor?: (error: unknown) => unknown;
 }
 
 /**
@@ -16,7 +18,7 @@ export interface RetryOptions {
  */
 export async function retry(
   run: (signal: AbortSignal) => unknown,
-  { runtime, signal, report }: RetryOptions,
+  { runtime, signal, report, reasonFor = (error) => error }: RetryOptions,
 ): Promise<void> {
   let backoff: Backoff | undefined;
   while (!signal.aborted) {
@@ -29,7 +31,7 @@ export async function retry(
     } catch (error) {
       if (!isAbort(error, signal)) report(error);
       link[Symbol.dispose]();
-      attempt.abort(error);
+      attempt.abort(reasonFor(error));
     }
     if (signal.aborted) return;
     backoff ??= new Backoff(BACKOFF, runtime.random);
