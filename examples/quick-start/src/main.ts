@@ -8,5 +8,6 @@ const kv = await joinKv({ name: 'worker-1', ...listen });
 const workers = await joinRing({ kv, name: 'workers' });
 await workers.ready();
 console.log(`customer-42 belongs to ${workers.owner('customer-42').id}`);
+if (workers.isMine('customer-42')) console.log('that is this process');
 
 await kv.shutdown();

@@ -7,7 +7,7 @@ const readme = readFileSync(new URL('../../../packages/ring/README.md', import.m
 test('the quick start names the owner of a key and ends', async () => {
   const said = vi.spyOn(console, 'log').mockImplementation(() => {});
   await import('../src/main.ts');
-  expect(said.mock.calls).toEqual([['customer-42 belongs to worker-1']]);
+  expect(said.mock.calls).toEqual([['customer-42 belongs to worker-1'], ['that is this process']]);
   said.mockRestore();
 });
 

@@ -1,6 +1,7 @@
 import type { JSX } from 'preact';
 import { useMemo } from 'preact/hooks';
 import { grouped, hex, percent } from '../../src/contract/format.ts';
+import { NO_TOKENS_YET } from '../../src/contract/new-instances.ts';
 import type { OwnersView } from '../../src/contract/schema/owners.ts';
 import { lostKeys, zonesOf } from '../../src/verdicts/plan/ring-plan.ts';
 import { address, chosenRing, goTo, instanceLink, linkTo } from '../address.ts';
@@ -76,7 +77,10 @@ export function RingPage({ snapshot }: ViewProps): JSX.Element {
       <h1 class="unseen">Ring</h1>
       <div class="card ring-card">
         {drawn !== undefined && drawn.tracks.length > 0 ? (
-          <Drawing drawn={drawn} snapshot={snapshot} order={order} owners={owners} lost={lost} />
+          <>
+            <Drawing drawn={drawn} snapshot={snapshot} order={order} owners={owners} lost={lost} />
+            <Tokenless snapshot={snapshot} />
+          </>
         ) : (
           <NoKeys snapshot={snapshot} />
         )}
@@ -224,6 +228,19 @@ function markOf(
     return circle < 0 || circle >= tracks.length ? [] : [{ circle, rank, isHealthy }];
   });
   return { place: token / TOKEN_SPACE, replicas };
+}
+
+function Tokenless({ snapshot: { instances } }: ViewProps): JSX.Element | false {
+  const ids = instances.flatMap(({ id, tokens, ring }) =>
+    tokens === 0 && ring.healthy && ring.state === 'ACTIVE' ? id : [],
+  );
+  return (
+    ids.length > 0 && (
+      <p class="pad small mute">
+        No tokens yet: <span class="mono">{ids.join(', ')}</span>. {NO_TOKENS_YET}
+      </p>
+    )
+  );
 }
 
 function NoKeys({ snapshot: { instances } }: ViewProps): JSX.Element {

@@ -63,6 +63,16 @@ export class BatchFailedError extends AggregateError {
   }
 }
 
+/** The callback of `ring.write()` or `ring.read()` has resolved to a `Response` that is not `ok`. It counts as that replica's failure. */
+export class ReplicaStatusError extends MlError<'ML_RING_REPLICA_STATUS'> {
+  readonly status: number;
+
+  constructor(status: number) {
+    super('ML_RING_REPLICA_STATUS', `the replica answered with the HTTP status ${status}`);
+    this.status = status;
+  }
+}
+
 /**
  * Why a call was aborted:
  * - `quorum-reached`: enough replicas have answered

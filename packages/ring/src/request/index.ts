@@ -6,6 +6,7 @@ export {
   type CallCancelReason,
   QuorumFailedError,
   type ReplicaFailure,
+  ReplicaStatusError,
 } from './errors.ts';
 export {
   type AskReplica,
