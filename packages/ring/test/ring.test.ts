@@ -268,6 +268,20 @@ describe('metrics', () => {
     expect(oldest('Unhealthy')).toBe(startUnixS);
   });
 
+  test('show a late heartbeat under its state for a minute, although the timeout is shorter', async () => {
+    const at = world();
+    const metrics = memoryMetrics();
+    at.put(a);
+    await open(at, { heartbeatTimeoutMs: 20_000 }, metrics);
+    const shown = (name: string) =>
+      ['ACTIVE', 'Unhealthy'].map((state) => metrics.value(name, { name: 'test', state }));
+    await at.runtime.runFor(42_000);
+    expect(shown('ring_members')).toEqual([0, 1]);
+    expect(shown('ring_oldest_member_timestamp')).toEqual([startUnixS, startUnixS]);
+    await at.runtime.runFor(20_000);
+    expect(shown('ring_oldest_member_timestamp')).toEqual([undefined, startUnixS]);
+  });
+
   test('zones are shown when the ring is zone aware', async () => {
     const at = world();
     const metrics = memoryMetrics();
