@@ -5,48 +5,68 @@ import { errorCode } from '@ml/runtime/internal';
 import type { HealthCheckConfig } from '../config/health-check-config.ts';
 import type { HealthProbe } from './checked-instance.ts';
 
-/** As a kubelet's probe, it passes with a status from 200 to 399, or when a TCP connection opens. */
+/** The requests of one check, as in a kubelet. */
+const MAX_REQUESTS = 10;
+const REDIRECTS: readonly number[] = [301, 302, 303, 307, 308];
+
+interface Answer {
+  readonly status: number;
+  readonly location?: string | undefined;
+}
+
+/**
+ * As a kubelet's probe, a check passes with a status from 200 to 399, or when a TCP connection opens. It follows redirects
+ * to any port of the same host, and passes at a redirect to another host. The time limit is for all requests together.
+ */
 export function nodeHealthProbe({
   url,
   timeoutMs,
 }: Pick<HealthCheckConfig, 'url' | 'timeoutMs'>): HealthProbe {
   return async () => {
-    const answer = await probeUrl(url, timeoutMs);
-    if (typeof answer !== 'number') return answer;
-    return answer >= 200 && answer < 400 ? undefined : `status ${answer}`;
+    const signal = AbortSignal.timeout(Math.ceil(timeoutMs));
+    try {
+      return await faultAt(new URL(url), signal);
+    } catch (error) {
+      if (signal.aborted) return `no answer in ${timeoutMs / 1000} s`;
+      return errorCode(error) ?? 'closed without an answer';
+    }
   };
 }
 
-/**
- * Resolves to the HTTP status, to 200 if a `tcp://` URL accepts a connection, or to why there is no answer. It does not
- * verify a certificate, which rarely names a pod's IP. It sends no credentials, follows no redirect and discards the body.
- */
-function probeUrl(url: string, timeoutMs: number): Promise<number | string> {
-  if (!URL.canParse(url)) return Promise.resolve('not a valid URL');
-  const { protocol, hostname, port } = new URL(url);
-  const signal = AbortSignal.timeout(Math.ceil(timeoutMs));
-  return new Promise((resolve) => {
-    const fail = (error: Error): void =>
-      resolve(
-        signal.aborted ? `no answer in ${timeoutMs / 1000} s` : (errorCode(error) ?? 'failed'),
-      );
-    if (protocol === 'tcp:') {
-      const socket = connect(
-        { host: hostname.replace(/^\[|\]$/g, ''), port: Number(port), signal },
-        () => {
-          resolve(200);
-          socket.destroy();
-        },
-      ).on('error', fail);
-      return;
-    }
-    const get = protocol === 'https:' ? httpsGet : httpGet;
+async function faultAt(first: URL, signal: AbortSignal): Promise<string | undefined> {
+  if (first.protocol === 'tcp:') return await connects(first, signal);
+  let url = first;
+  for (let sent = 0; sent < MAX_REQUESTS; sent++) {
+    const { status, location } = await ask(url, signal);
+    if (!location || !REDIRECTS.includes(status))
+      return status >= 200 && status < 400 ? undefined : `status ${status}`;
+    if (!URL.canParse(location, url.href)) return `status ${status} with an invalid location`;
+    url = new URL(location, url);
+    if (url.hostname !== first.hostname) return undefined;
+  }
+  return `${MAX_REQUESTS} redirects in a row`;
+}
+
+function connects({ hostname, port }: URL, signal: AbortSignal): Promise<undefined> {
+  return new Promise((resolve, reject) => {
+    const host = hostname.replace(/^\[|\]$/g, '');
+    const socket = connect({ host, port: Number(port), signal }, () => {
+      resolve(undefined);
+      socket.destroy();
+    }).on('error', reject);
+  });
+}
+
+/** Sends a GET, and discards the body. It does not verify a certificate, which rarely names a pod's IP. */
+function ask(url: URL, signal: AbortSignal): Promise<Answer> {
+  const get = url.protocol === 'https:' ? httpsGet : httpGet;
+  return new Promise((resolve, reject) => {
     get(url, { agent: false, rejectUnauthorized: false, signal }, (answer) => {
-      resolve(answer.statusCode ?? 'no status');
+      resolve({ status: answer.statusCode ?? 0, location: answer.headers.location });
       // Closing with unread bytes resets the connection, which many servers log as an error.
-      answer.on('error', fail).resume();
+      answer.on('error', reject).resume();
     })
-      .on('error', fail)
-      .on('close', () => resolve('closed without an answer'));
+      .on('error', reject)
+      .on('close', reject);
   });
 }
