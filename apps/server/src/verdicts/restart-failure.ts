@@ -1,7 +1,14 @@
 import { RingDesc } from '@ml/ring/model';
 import type { Needs } from '../products/facts.ts';
 import { inspect } from '../watch/ring-watch.ts';
-import { healthyOf, type IsDown, judgeQueries, judgeWrites, voterMargin } from './judgement.ts';
+import {
+  healthyOf,
+  type IsDown,
+  judgeKeys,
+  judgeQueries,
+  judgeWrites,
+  voterMargin,
+} from './judgement.ts';
 import type { ClusterSnapshot } from './snapshot.ts';
 import { missingOf } from './unavailable.ts';
 
@@ -25,6 +32,18 @@ export function failureOf(
   if (queriesFail) return writesFail ? 'Writes and queries' : 'Queries';
   if (writesFail) return 'Writes';
   return healthyOf(judged, isDown).length === 0 ? 'All requests' : undefined;
+}
+
+/**
+ * Whether a key would have fewer than a majority of its replicas without the `isDown` instances. A lookup in one of our
+ * own rings needs only one replica, but a quorum write or read needs a majority. R-52
+ */
+export function losesMajority({ judged }: ClusterSnapshot, isDown: IsDown): boolean {
+  const { rules, inspection, unixMs } = judged;
+  if (rules.isForeign || rules.strategy.value !== 'any') return false;
+  const strict = { ...rules, strategy: { ...rules.strategy, value: 'quorum' as const } };
+  const then = { ...judged, rules: strict, inspection: inspect(inspection.desc, strict, unixMs) };
+  return judgeKeys(then, isDown).keys[0] > 0;
 }
 
 /**

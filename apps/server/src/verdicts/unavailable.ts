@@ -40,14 +40,7 @@ export function unavailableOf(
 ): readonly Unavailable[] {
   const { ring, observed } = snapshot;
   return [
-    ...missing.map(({ id, zone }) => ({
-      ring,
-      id,
-      zone,
-      trouble: 'left the ring',
-      isMissing: true,
-      hasStopped: false,
-    })),
+    ...missing.map((one) => asUnavailable(ring, one)),
     ...observed.inspection.instances.flatMap((instance, at) => {
       const { id, zone } = instance;
       const trouble = troubleOf(snapshot, instance, at);
@@ -56,6 +49,13 @@ export function unavailableOf(
       return [{ ring, id, zone, trouble, isMissing: false, hasStopped }];
     }),
   ];
+}
+
+export function asUnavailable(
+  ring: RingWatch,
+  { id, zone }: Pick<Departure, 'id' | 'zone'>,
+): Unavailable {
+  return { ring, id, zone, trouble: 'left the ring', isMissing: true, hasStopped: false };
 }
 
 function troubleOf(

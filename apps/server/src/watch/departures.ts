@@ -12,6 +12,8 @@ export interface Departure {
 const MAX_REMEMBERED = 1000;
 /** A Deployment starts a new pod up to this long before the old one stops. */
 const SURGE_MS = 120_000;
+/** Instances that register within this time of each other were started together, so neither is the other's successor. */
+const SAME_START_MS = 30_000;
 /** The address in the tombstone of an instance that an operator has forgotten. Readers of a ring skip tombstones. */
 const FORGOTTEN = 'forgotten';
 
@@ -30,7 +32,8 @@ export function forgottenTombstone(id: string, stored: RingDesc, unixMs: number)
  * forgotten. One without an ordinal comes back under another name, so a new instance replaces it.
  */
 export class Departures {
-  readonly #missing = new BoundedMap<string, Departure & { readonly lastSeenUnixMs: number }>(
+  /** An instance that registered at `successorsFromUnixMs` or later can replace the missing one. */
+  readonly #missing = new BoundedMap<string, Departure & { readonly successorsFromUnixMs: number }>(
     MAX_REMEMBERED,
   );
   /** When each new instance registered, until it replaces one. */
@@ -81,11 +84,14 @@ export class Departures {
     if (!hasReturned) this.#newcomers.set(id, registeredUnixS * 1000 || seenUnixMs);
   }
 
-  #depart({ id, zone, heartbeatUnixS }: InstanceDesc, unixMs: number): void {
+  #depart({ id, zone, heartbeatUnixS, registeredUnixS }: InstanceDesc, unixMs: number): void {
     this.#hasChanged = true;
     this.#newcomers.delete(id);
     const lastSeenUnixMs = Math.min(unixMs, heartbeatUnixS * 1000);
-    if (!this.#settled.has(id)) this.#missing.set(id, { id, zone, unixMs, lastSeenUnixMs });
+    // Registrations have whole seconds, and the one of a successor can be in the second of the departure.
+    const afterStart = Math.min(registeredUnixS * 1000 + SAME_START_MS, unixMs - 999);
+    const successorsFromUnixMs = Math.max(lastSeenUnixMs - SURGE_MS, afterStart);
+    if (!this.#settled.has(id)) this.#missing.set(id, { id, zone, unixMs, successorsFromUnixMs });
   }
 
   #settle(id: string, unixMs: number): void {
@@ -95,9 +101,9 @@ export class Departures {
 
   #replace(unixMs: number): void {
     this.#hasChanged = false;
-    for (const { id, lastSeenUnixMs } of this.#missing.values()) {
+    for (const { id, successorsFromUnixMs } of this.#missing.values()) {
       if (ORDINAL.test(id)) continue;
-      const successor = [...this.#newcomers].find(([, at]) => at >= lastSeenUnixMs - SURGE_MS);
+      const successor = [...this.#newcomers].find(([, at]) => at >= successorsFromUnixMs);
       if (successor === undefined) continue;
       this.#newcomers.delete(successor[0]);
       this.#settle(id, unixMs);
