@@ -76,7 +76,7 @@ export class DevNode implements AsyncDisposable {
   }
 
   async leave(): Promise<void> {
-    await this.#server?.member.leave();
+    await this.#server?.leave();
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

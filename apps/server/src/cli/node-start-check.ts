@@ -7,7 +7,7 @@ import { type Address, parseAddress } from '@ml/transport';
 import { nodeInterfaces } from '@ml/transport/internal/node';
 import type { ServerConfig } from '../config/server-config.ts';
 import type { Diagnosis } from '../doctor/diagnosis.ts';
-import { readAdminToken } from '../http/admin-token.ts';
+import { readAdminTokens } from '../http/admin-token.ts';
 import { baseServer } from '../http/base-server.ts';
 import { listen } from '../http/listen.ts';
 import { instanceAddress } from '../member/instance-address.ts';
@@ -18,7 +18,7 @@ import { instanceAddress } from '../member/instance-address.ts';
  */
 export async function rehearseStart(config: ServerConfig, gossipAddress: Address): Promise<void> {
   const { adminTokenFile, httpListenAddress, httpListenPort, adminListenAddress } = config.server;
-  if (adminTokenFile !== '') await readAdminToken(adminTokenFile);
+  if (adminTokenFile !== '') await readAdminTokens(adminTokenFile);
   await tryListening(httpListenAddress, '-server.http-listen-address');
   const admin = parseAddress(adminListenAddress);
   if (admin !== undefined) await tryListening(admin.host, '-server.admin-listen-address');

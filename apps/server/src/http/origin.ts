@@ -26,7 +26,7 @@ export function crossOriginReason(headers: OriginHeaders): string | undefined {
 /**
  * Why a request is refused for its Host header; `undefined` if it is allowed. A page whose own
  * name leads to this node counts as the same origin for a browser, so only the name distinguishes it from our pages. `allowed`
- * are names; `*.name` stands for all below a name, `*` for any. S-43
+ * are names; a `*` at the start or the end stands for any text. S-43
  */
 export function unknownHostReason(
   host: string | undefined,
@@ -34,8 +34,12 @@ export function unknownHostReason(
 ): string | undefined {
   const name = hostNameOf(host ?? '');
   if (name === undefined) return undefined;
-  const matches = (entry: string): boolean =>
-    entry.startsWith('*') ? name.endsWith(entry.slice(1)) : name === entry;
+  const matches = (entry: string): boolean => {
+    const fixed = entry.replace(/^\*|\*$/g, '');
+    if (entry.endsWith('*'))
+      return entry.startsWith('*') ? name.includes(fixed) : name.startsWith(fixed);
+    return entry.startsWith('*') ? name.endsWith(fixed) : name === entry;
+  };
   if (name !== '' && allowed.some((entry) => matches(entry.toLowerCase()))) return undefined;
   return `this request was sent to the host ${JSON.stringify(host ?? '')}, which is not known as a name of this node: use its IP, or add the name to -server.allowed-hosts`;
 }

@@ -14,7 +14,7 @@ async function statusOf(
   return (await app.inject({ method, url: '/', headers })).statusCode;
 }
 
-const token = async (): Promise<string> => 's3cret:x';
+const tokens = async () => ['next', 's3cret:x'];
 const basic = (pair: string): string => `Basic ${Buffer.from(pair).toString('base64')}`;
 
 test.each([
@@ -22,7 +22,7 @@ test.each([
   ['basic auth', basic('anybody:s3cret:x')],
   ['basic auth without a name', basic(':s3cret:x')],
 ])('a change is taken with the right token as %s', async (_how, authorization) => {
-  expect(await statusOf({ token }, authorization)).toBe(200);
+  expect(await statusOf({ tokens }, authorization)).toBe(200);
 });
 
 test.each([
@@ -32,8 +32,8 @@ test.each([
   ['an empty password', basic('s3cret:x:')],
   ['another scheme', 'Digest s3cret:x'],
 ])('a change is refused with %s', async (_what, authorization) => {
-  expect(await statusOf({ token }, authorization)).toBe(401);
-  expect(await statusOf({ token }, authorization, 'DELETE')).toBe(401);
+  expect(await statusOf({ tokens }, authorization)).toBe(401);
+  expect(await statusOf({ tokens }, authorization, 'DELETE')).toBe(401);
 });
 
 test.each([
@@ -41,7 +41,7 @@ test.each([
   ['the page /ring, for which the browser has to ask', '/ring', 'Basic'],
 ])('a change without a token is answered as fits %s', async (_whom, url, scheme) => {
   const app = fastify();
-  guardAccess(app, { allowedHosts: [], token });
+  guardAccess(app, { allowedHosts: [], tokens });
   app.post(url, async () => 'done');
   const { statusCode, headers } = await app.inject({ method: 'POST', url });
   expect(statusCode).toBe(401);
@@ -49,17 +49,26 @@ test.each([
 });
 
 test('reading needs no token', async () => {
-  expect(await statusOf({ token }, undefined, 'GET')).toBe(200);
+  expect(await statusOf({ tokens }, undefined, 'GET')).toBe(200);
 });
 
 test('changes are refused where they are not to be taken, whatever token they have', async () => {
-  const policy = { token, onlyAt: 'http://127.0.0.1:4041' };
+  const policy = { tokens, onlyAt: 'http://127.0.0.1:4041' };
   expect(await statusOf(policy, 'Bearer s3cret:x')).toBe(403);
   expect(await statusOf(policy, undefined, 'GET')).toBe(200);
 });
 
 describe('who gets changes, values and the configuration', () => {
-  const CLOSED = ['/api/v1/kv', '/api/v1/kv-events', '/api/v1/store/x', '/memberlist', '/config'];
+  const CLOSED = [
+    '/api/v1/kv',
+    '/api/v1/kv-events',
+    '/api/v1/store',
+    '/api/v1/store/x',
+    '/api/v1/tasks',
+    '/api/v1/members-to-come',
+    '/memberlist',
+    '/config',
+  ];
   const OPEN = ['/metrics', '/ready', '/api/v1/members', '/api/v1/owners'];
 
   function appOf(policy: Partial<AccessPolicy>) {
@@ -100,10 +109,11 @@ describe('who gets changes, values and the configuration', () => {
     ['one with X-Forwarded-For', {}, true, { 'x-forwarded-for': '127.0.0.1' }, ALL],
     ['one with X-Forwarded-Proto', {}, true, { 'x-forwarded-proto': 'https' }, ALL],
     ['one to the admin listener', { isAdmin: true }, false, {}, []],
-    ['a local one that lacks the token', { token }, true, {}, ['/ring']],
-    ['a remote one that lacks the token', { token }, false, {}, ALL],
-    ['a remote one with the token', { token }, false, withToken, []],
-    ['a proxied one with the token', { token }, true, { ...withToken, forwarded: 'for=x' }, []],
+    ['a local one that lacks the token', { tokens }, true, {}, ALL],
+    ['one to the admin listener that lacks it', { tokens, isAdmin: true }, true, {}, ALL],
+    ['a remote one that lacks the token', { tokens }, false, {}, ALL],
+    ['a remote one with the token', { tokens }, false, withToken, []],
+    ['a proxied one with the token', { tokens }, true, { ...withToken, forwarded: 'for=x' }, []],
   ])('%s', async (_what, policy, isLocal, headers, expected) => {
     expect(await refused(policy, isLocal, headers)).toEqual(expected);
   });

@@ -55,3 +55,14 @@ test.each([
 test('with * any name will do', () => {
   expect(unknownHostReason('any.test', ['*'])).toBeUndefined();
 });
+
+test.each([
+  ['ml-server.shop.svc.cluster.local:4040', true],
+  ['ml-server.shop.svc.k8s.example', true],
+  ['ml-server-0.ml-server-gossip.shop.svc.k8s.example', true],
+  ['ml-server.shop.svcx', false],
+  ['other.shop.svc.cluster.local', false],
+])('with a star for the cluster domain, %s is known: %s', (host, isKnown) => {
+  const allowed = ['ml-server.shop.svc.*', '*.ml-server-gossip.shop.svc.*'];
+  expect(unknownHostReason(host, allowed) === undefined).toBe(isKnown);
+});

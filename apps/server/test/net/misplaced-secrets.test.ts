@@ -9,7 +9,7 @@ import { recordingLogger } from '@ml/runtime';
 import { describe, expect, test } from 'vitest';
 import { tlsFixture } from '../../../../packages/transport/test/helpers/options.ts';
 import { serverSection } from '../../src/config/server-config.ts';
-import { readAdminToken } from '../../src/http/admin-token.ts';
+import { readAdminTokens } from '../../src/http/admin-token.ts';
 
 const tls = {
   certPath: tlsFixture('member.pem'),
@@ -77,6 +77,6 @@ test('a random secret in place of its file is not shown', async () => {
     expect(await printing(`-${flag}=${secret}`)).not.toContain(secret);
     expect(await printing(`-${flag}=/run/secrets/one`)).toContain('/run/secrets/one');
   }
-  expect(await outputOf(() => readAdminToken(secret))).not.toContain(secret);
+  expect(await outputOf(() => readAdminTokens(secret))).not.toContain(secret);
   expect(await joining(joinKv, { tls: { ...tls, keyPath: secret } })).not.toContain(secret);
 });

@@ -1,22 +1,25 @@
+import { accessSync, constants } from 'node:fs';
 import { stdout } from 'node:process';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { readAdminToken } from '../../http/admin-token.ts';
+import { readAdminTokens } from '../../http/admin-token.ts';
 import { exitIfOutputWaits } from '../exit.ts';
 import { skipOptimisingFetch } from '../v8-flags.ts';
 import { ApiClient, ApiError } from './api-client.ts';
 import { exitCodes, type ParsedVerb, type Terminal } from './verb.ts';
 
 const DEFAULT_URL = 'http://127.0.0.1:4040';
+/** Where the manifests and the compose file mount the token of the node at {@link DEFAULT_URL}. */
+const DEFAULT_TOKEN_FILE = '/etc/ml-server/token';
 
 /** Asks a running node, and resolves to the exit code. @throws {AdminTokenError} */
 export async function runVerb({ verb, args, options }: ParsedVerb): Promise<number> {
   skipOptimisingFetch();
-  const { ML_SERVER_URL: fromEnv } = process.env;
-  const tokenFile = options['token-file'];
-  const api = new ApiClient({
-    url: options.url ?? fromEnv ?? DEFAULT_URL,
-    token: tokenFile === undefined ? undefined : await readAdminToken(tokenFile),
-  });
+  const { ML_SERVER_URL: envUrl, ML_SERVER_TOKEN_FILE: envTokenFile } = process.env;
+  const url = options.url ?? envUrl;
+  const tokenFile =
+    options['token-file'] ?? (envTokenFile || (url === undefined ? ownTokenFile() : undefined));
+  const [token] = tokenFile === undefined ? [] : await readAdminTokens(tokenFile);
+  const api = new ApiClient({ url: url ?? DEFAULT_URL, token });
   const interrupted = new AbortController();
   process.once('SIGINT', () => interrupted.abort());
   try {
@@ -29,6 +32,16 @@ export async function runVerb({ verb, args, options }: ParsedVerb): Promise<numb
     if (interrupted.signal.aborted) exitIfOutputWaits();
     // From here on, Ctrl-C ends the process. Removing the listener would drop a signal that Node has yet to dispatch.
     interrupted.signal.onabort = () => process.kill(process.pid, 'SIGINT');
+  }
+}
+
+/** Most commands need no token, so a file that is absent or belongs to another user is no error. */
+function ownTokenFile(): string | undefined {
+  try {
+    accessSync(DEFAULT_TOKEN_FILE, constants.R_OK);
+    return DEFAULT_TOKEN_FILE;
+  } catch (_unreadable) {
+    return undefined;
   }
 }
 

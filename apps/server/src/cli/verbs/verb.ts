@@ -62,7 +62,7 @@ const commonOptions = {
   'token-file': {
     type: 'string',
     value: '<path>',
-    help: 'The file of -server.admin-token-file.',
+    help: 'The admin token. Default: ML_SERVER_TOKEN_FILE.',
   },
   help: { type: 'boolean', help: 'Print this.' },
 } as const satisfies Readonly<Record<string, VerbOption>>;

@@ -79,7 +79,7 @@ const events = endpoint({
     description:
       'The first event has the whole answer of /cluster. Open the stream before you read the rest, so that no change is missed.',
   },
-  run: async ({ watch, feeds, query, reply }) => {
+  run: async ({ context, watch, feeds, query, reply }) => {
     const shown = ringOf(watch, query.ring);
     if (feeds.readers >= MAX_READERS) {
       throw new ProblemError({
@@ -89,9 +89,8 @@ const events = endpoint({
         next: 'Ask another node, or close unused console tabs.',
       });
     }
-    const gone = new AbortController();
-    reply.raw.once('close', () => gone.abort());
-    await sendEvents(reply, Readable.from(feeds.read(shown, gone.signal), { objectMode: false }));
+    const events = feeds.read(shown, context.drain.watch(reply.raw));
+    await sendEvents(reply, Readable.from(events, { objectMode: false }));
   },
 });
 
