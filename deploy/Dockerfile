@@ -28,8 +28,9 @@ ENTRYPOINT ["tini", "--", "ml-sim"]
 FROM base AS server
 ENV PATH=/app/bin:$PATH
 COPY --from=build /out/server /app
-# For -values.file-path. A named volume that is mounted here takes this folder's owner.
-RUN install --directory --owner=1000 /var/lib/ml-server
+# For -values.file-path. A named volume that is mounted here takes this folder's owner and mode.
+# A user id that the platform assigns is in the group 0.
+RUN install --directory --owner=1000 --group=0 --mode=770 /var/lib/ml-server
 USER 1000
 EXPOSE 4040 7946
 ENTRYPOINT ["tini", "--", "ml-server"]

@@ -7,7 +7,7 @@ data:
     . {
       ready
       cache 30
-      kubernetes cluster.local {
+      kubernetes cluster.test {
         ttl 30
       }
       loadbalance

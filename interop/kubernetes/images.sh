@@ -33,9 +33,9 @@ install_programs() {
     apt-get update -qq
     DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends "${packages[@]}" >/dev/null
   fi
-  # 1.34 still supports cgroup v1.
-  [ -x "$state/tools/bin/kubelet" ] || micromamba create --yes --quiet --prefix "$state/tools" --channel conda-forge \
-    kubernetes-server=1.34 kubernetes-client=1.34 etcd coredns
+  # 1.34 still supports cgroup v1. Debian's Prometheus cannot discover pods.
+  [ -x "$state/tools/bin/prometheus" ] || micromamba create --yes --quiet --prefix "$state/tools" --channel conda-forge \
+    kubernetes-server=1.34 kubernetes-client=1.34 etcd coredns prometheus
 }
 
 # Stands in for the official Node image: the same Debian release and major version of Node, from Debian and conda-forge.

@@ -1,3 +1,4 @@
+import { chmodSync, mkdtempSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { eventually } from '../harness/eventually.ts';
 import { REPOSITORY_DIR } from '../harness/paths.ts';
@@ -53,6 +54,24 @@ export class Namespace implements AsyncDisposable {
   /** Applies a manifest of the repository as it is written. */
   async apply(path: string): Promise<void> {
     await this.kubectl('apply --filename', join(REPOSITORY_DIR, path));
+  }
+
+  /** Does what a provisioner would do for a claim: a new, empty volume that belongs to root. */
+  async provision(claim: string): Promise<void> {
+    const path = mkdtempSync('/var/lib/volume-');
+    chmodSync(path, 0o755);
+    const onAnyNode = { key: 'kubernetes.io/hostname', operator: 'Exists' };
+    const spec = {
+      accessModes: ['ReadWriteOnce'],
+      capacity: { storage: '2Gi' },
+      claimRef: { namespace: this.name, name: claim },
+      local: { path },
+      nodeAffinity: { required: { nodeSelectorTerms: [{ matchExpressions: [onAnyNode] }] } },
+    };
+    const metadata = { generateName: `${this.name}-` };
+    const volume = { apiVersion: 'v1', kind: 'PersistentVolume', metadata, spec };
+    writeFileSync(`${path}.json`, JSON.stringify(volume));
+    await this.kubectl('create --filename', `${path}.json`);
   }
 
   async rolledOut(workload: string): Promise<void> {

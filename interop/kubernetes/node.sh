@@ -162,7 +162,8 @@ apiVersion: kubelet.config.k8s.io/v1beta1
 authentication: { anonymous: { enabled: true }, webhook: { enabled: false } }
 authorization: { mode: AlwaysAllow }
 clusterDNS: [10.96.0.10]
-clusterDomain: cluster.local
+# Not cluster.local, which no manifest may assume.
+clusterDomain: cluster.test
 resolvConf: /dev/null
 failSwapOn: false
 maxOpenFiles: $(ulimit -Hn)

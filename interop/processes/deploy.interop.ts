@@ -1,10 +1,10 @@
-// Runs the command lines of deploy/ on three hosts, without systemd and Kubernetes. Only paths and IPs are replaced.
+// Runs the command lines of deploy/ on three hosts, without systemd, Docker and Kubernetes. Only paths and IPs are replaced.
 import { randomBytes } from 'node:crypto';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execPath } from 'node:process';
 import { expect, test } from 'vitest';
-import { parseAllDocuments } from 'yaml';
+import { parse, parseAllDocuments } from 'yaml';
 
 import { serverMain } from '../harness/build.ts';
 import { Cleanup } from '../harness/cleanup.ts';
@@ -26,7 +26,7 @@ async function startAll(cleanup: Cleanup, hosts: readonly Host[], args: readonly
     const root = scratchFolder();
     const local = (text: string) =>
       text
-        .replaceAll('%d/', '/etc/ml-server/')
+        .replaceAll(/\$\{CREDENTIALS_DIRECTORY\}\//g, '/etc/ml-server/')
         .replace(/\/(etc|var\/lib)\/ml-server/g, `${root}$&`)
         .replaceAll('10.0.0.', '10.78.0.')
         .replaceAll('$(NAMESPACE)', 'shop')
@@ -51,6 +51,12 @@ async function startAll(cleanup: Cleanup, hosts: readonly Host[], args: readonly
   }
 }
 
+async function startDns(cleanup: Cleanup, namespace: Host['namespace'], records: string[]) {
+  const args = ['--no-daemon', '--conf-file=/dev/null', '--no-resolv', '--no-hosts', '--local=/#/'];
+  const dns = { name: 'dns', command: 'dnsmasq', args: [...args, ...records], namespace };
+  await cleanup.use(await ManagedProcess.start(dns)).line(/started/);
+}
+
 /** A server without the secret is refused, and says so. */
 async function expectClosedGossip(cleanup: Cleanup, [seed, other]: readonly Host[], label: string) {
   const stranger = await ManagedProcess.start({
@@ -69,10 +75,21 @@ async function expectClosedGossip(cleanup: Cleanup, [seed, other]: readonly Host
   expect(await (await fetch(`${urlOf(seed)}/api/v1/members`)).json()).toHaveLength(3);
 }
 
+async function expectValuesWithToken(hosts: readonly Host[]) {
+  const headers = { authorization: `Bearer ${TOKEN}` };
+  const [first, last] = [urlOf(hosts[0]) + VALUE, urlOf(hosts[2]) + VALUE];
+  expect((await fetch(first, { method: 'PUT', body: '"lead"' })).status).toBe(401);
+  expect((await fetch(first, { method: 'PUT', body: '"gold"', headers })).status).toBe(200);
+  await expect.poll(async () => (await fetch(last, { headers })).text(), SOON).toContain('gold');
+  expect((await fetch(last)).status).toBe(401);
+}
+
 test('the systemd unit makes a closed cluster that serves values on loopback', async () => {
   await using cleanup = new Cleanup();
   const { hosts } = await createLan(cleanup, 3);
   const [, line] = /^ExecStart=.* ml-server (.*)$/m.exec(read('systemd/ml-server.service'));
+  // systemd 249 refuses a unit with the specifier of the credentials, which came with 251.
+  expect(line).not.toContain('%d');
   await startAll(cleanup, hosts, line.split(' '));
 
   const curl = ({ namespace }: Host, ...args: string[]) =>
@@ -91,19 +108,26 @@ test('the StatefulSet makes a closed cluster that serves values with the token',
   // No pod is ready before it has found the others.
   expect(seeds.spec.publishNotReadyAddresses).toBe(true);
   const records = hosts.map(
-    ({ lanAddress }) => `--host-record=${seeds.metadata.name}.shop.svc.cluster.local,${lanAddress}`,
+    ({ lanAddress }) => `--host-record=${seeds.metadata.name}.shop.svc,${lanAddress}`,
   );
-  const args = ['--no-daemon', '--conf-file=/dev/null', '--no-resolv', '--no-hosts', '--local=/#/'];
-  const dns = { name: 'dns', command: 'dnsmasq', args: [...args, ...records], namespace: lan };
-  await cleanup.use(await ManagedProcess.start(dns)).line(/started/);
+  await startDns(cleanup, lan, records);
   const { spec } = manifests.find(({ kind }) => kind === 'StatefulSet');
   await startAll(cleanup, hosts, spec.template.spec.containers[0].args);
 
-  const headers = { authorization: `Bearer ${TOKEN}` };
-  const [first, last] = [urlOf(hosts[0]) + VALUE, urlOf(hosts[2]) + VALUE];
-  expect((await fetch(first, { method: 'PUT', body: '"lead"' })).status).toBe(401);
-  expect((await fetch(first, { method: 'PUT', body: '"gold"', headers })).status).toBe(200);
-  await expect.poll(async () => (await fetch(last, { headers })).text(), SOON).toContain('gold');
-  expect((await fetch(last)).status).toBe(401);
+  await expectValuesWithToken(hosts);
   await expectClosedGossip(cleanup, hosts, 'shop-ml-server');
+}, 300_000);
+
+test('the compose file makes a closed cluster that serves values with the token', async () => {
+  await using cleanup = new Cleanup();
+  const { lan, hosts } = await createLan(cleanup, 3);
+  const { services } = parse(read('compose.yaml'), { merge: true });
+  const records = Object.keys(services).map(
+    (name, at) => `--host-record=${name},${hosts[at].lanAddress}`,
+  );
+  await startDns(cleanup, lan, records);
+  await startAll(cleanup, hosts, services['ml-server-0'].command);
+
+  await expectValuesWithToken(hosts);
+  await expectClosedGossip(cleanup, hosts, 'ml-server');
 }, 300_000);

@@ -15,6 +15,20 @@ spec:
     - name: gossip
       port: 7946
 ---
+# Lists only the ready pods. A new pod waits while it cannot reach one of them, instead of starting an empty cluster.
+# A pod on a lost node is not ready, so it blocks no start.
+apiVersion: v1
+kind: Service
+metadata:
+  name: shop-ready
+spec:
+  clusterIP: None
+  selector:
+    app: shop
+  ports:
+    - name: gossip
+      port: 7946
+---
 apiVersion: v1
 kind: Service
 metadata:
@@ -58,7 +72,6 @@ spec:
       automountServiceAccountToken: false
       securityContext:
         runAsNonRoot: true
-        runAsUser: 1000
         seccompProfile:
           type: RuntimeDefault
       # State lives in memory, so one lost node must not take all pods.
@@ -73,8 +86,12 @@ spec:
         - name: shop
           image: shop:1
           env:
+            - name: NAMESPACE
+              valueFrom:
+                fieldRef:
+                  fieldPath: metadata.namespace
             - name: JOIN
-              value: dns+shop-gossip:7946
+              value: dns+shop-gossip.$(NAMESPACE).svc:7946,dns+shop-ready.$(NAMESPACE).svc:7946
             # Each pod has an IP of its own, so only this tells which pods fail together.
             - name: CLUSTER_ZONE
               valueFrom:
