@@ -5,6 +5,7 @@ import { silentLogger } from '@ml/runtime';
 import { afterAll, afterEach, expect, onTestFinished, test, vi } from 'vitest';
 import { runDoctor } from '../../src/cli/doctor.ts';
 import { readConfig, readFlags } from '../../src/cli/read-config.ts';
+import { VALUES_KEY } from '../../src/contract/values-key.ts';
 import { membersOf } from '../../src/member/store.ts';
 import { openServer, type Server } from '../../src/server.ts';
 
@@ -106,3 +107,38 @@ test.each(['-memberlist.left-ingesters-timeout=20s', '-memberlist.pullpush-inter
     expect(membersOf(server.member.kv)).toHaveLength(1);
   },
 );
+
+test('a server that is open without the word plaintext holds no values, and says why', async () => {
+  await using closed = await start(LOOPBACK, fileFlag('closed'));
+  await put(closed);
+  await using open = await start(EVERYWHERE, `-memberlist.join=${closed.member.kv.identity.addr}`);
+  const answer = await fetch(`${open.url}/api/v1/kv/plan`);
+  expect([answer.status, await answer.text()]).toEqual([403, expect.stringContaining('Strangers')]);
+  expect(membersOf(open.member.kv)).toHaveLength(2);
+  expect(open.member.kv.entry(VALUES_KEY)).toBeUndefined();
+  expect(closed.member.kv.entry(VALUES_KEY)).toBeDefined();
+});
+
+test('no page names the key of a value or a counter to a client without the token', async () => {
+  const token = `-server.admin-token-file=${fileOf('token', 'a-token')}`;
+  await using server = await start(LOOPBACK, fileFlag('named'), token);
+  const { kv } = server.member;
+  await kv.values().set('alice/plan', 'alice');
+  for (const key of ['alice/logins', 'alice/visits']) await kv.counter(key).add(1);
+  const headers = { authorization: 'Bearer a-token' };
+  const deletion = `${server.url}/api/v1/store/alice/visits?confirm=alice/visits`;
+  expect((await fetch(deletion, { method: 'DELETE', headers })).status).toBe(200);
+  const { paths } = await (await fetch(`${server.url}/api/v1/openapi.json`)).json();
+  const api = Object.keys(paths).filter((path) => paths[path].get && !path.endsWith('events'));
+  const pages = ['/metrics', '/admin', '/ring', '/services', '/memberlist', '/partition-ring'];
+  const naming = async (init: RequestInit) => {
+    const found = [];
+    for (const path of [...api.map((one) => one.replace(/^(\/api\/v1)?/, '/api/v1')), ...pages])
+      if ((await (await fetch(server.url + path, init)).text()).includes('alice')) found.push(path);
+    return found;
+  };
+  expect(await naming({ headers })).toEqual(
+    expect.arrayContaining(['/api/v1/store', '/api/v1/kv']),
+  );
+  expect(await naming({})).toEqual([]);
+});

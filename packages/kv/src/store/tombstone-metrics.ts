@@ -1,3 +1,4 @@
+import { counterCodec } from '../codecs/counter.ts';
 import { BoundedLabel, type KvMetrics, MAX_LABEL_VALUES, OTHER_LABEL } from '../metrics.ts';
 
 /** The metrics of tombstones by key. Only the first keys get series of their own. K-28 */
@@ -13,7 +14,10 @@ export class TombstoneMetrics {
     this.#metrics = metrics;
   }
 
-  count(key: string, left: number, removed: number): void {
+  count(write: { key: string; codecId: string }, left: number, removed: number): void {
+    const { key, codecId } = write;
+    // The key of a counter can name a user, and metrics are open to all who reach them.
+    if (codecId === counterCodec.id) return;
     const { tombstones, tombstonesRemoved } = this.#metrics;
     const before = this.#named.get(key);
     if (before === undefined && (this.#named.size >= MAX_LABEL_VALUES || this.#others.has(key))) {

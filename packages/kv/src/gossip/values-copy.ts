@@ -1,0 +1,102 @@
+import type { Member, Memberlist } from '@ml/gossip';
+import type { Runtime } from '@ml/runtime';
+import type { Address } from '@ml/transport';
+import { formatAddress } from '@ml/transport/internal';
+import { splitPairs } from '../codecs/full-state.ts';
+import { decodeKeyValuePair } from '../codecs/key-value-pair.ts';
+import { holdsValues } from '../sync/protocol.ts';
+import { isPrivateCodec } from '../values/private-codecs.ts';
+
+/** One copy can come from another newcomer, which has only its defaults or an old values file. */
+const ENOUGH_COPIES = 3;
+/** After this time without an answer, a holder no longer delays the others, and a failed pull is repeated. */
+const PATIENCE_MS = 1000;
+const TICK_MS = 100;
+const MAX_NAMED = 3;
+
+/**
+ * Gets a newcomer the values that its seeds could not give it: Go members, observers and open servers hold none. The newcomer
+ * pulls the full states of the members that do (holders). No timeout ends the wait, only a copy, an answer without values
+ * from every holder, or the death of the silent ones. K-88
+ */
+export class ValuesCopy implements Disposable {
+  readonly #runtime: Runtime;
+  readonly #onChange: () => void;
+  /** The addresses whose full states have arrived before the copy began. */
+  readonly #sources = new Set<string>();
+  readonly #askedAt = new Map<string, number>();
+  readonly #inFlight = new Set<string>();
+  readonly #answered = new Set<string>();
+  #copies = 0;
+  #ticks: Disposable | undefined;
+  #isOver: boolean = false;
+
+  /** @param onChange called when {@link advance} is due again */
+  constructor(runtime: Runtime, onChange: () => void) {
+    this.#runtime = runtime;
+    this.#onChange = onChange;
+  }
+
+  get isRunning(): boolean {
+    return this.#ticks !== undefined && !this.#isOver;
+  }
+
+  onState(from: Address): void {
+    if (this.#ticks === undefined && !this.#isOver) this.#sources.add(formatAddress(from));
+  }
+
+  /** Starts the pulls that are due. Returns what the newcomer waits for, or undefined if it lacks nothing. */
+  advance(memberlist: Memberlist): string | undefined {
+    const own = formatAddress(memberlist.self.address);
+    // Another member at this address is a predecessor that has crashed.
+    const others = memberlist.members().filter(({ address }) => formatAddress(address) !== own);
+    const awaited = others.filter((one) => holdsValues(one) && !this.#answered.has(one.name));
+    const now = this.#runtime.clock.now();
+    const isSlow = ({ name }: Member): boolean =>
+      now - (this.#askedAt.get(name) ?? now) >= PATIENCE_MS;
+    const isDone =
+      awaited.length === 0 ||
+      this.#copies >= (awaited.every(isSlow) ? 1 : ENOUGH_COPIES) ||
+      (this.#ticks === undefined && this.#hadHoldersAsSeeds(others));
+    if (isDone) {
+      this[Symbol.dispose]();
+      return undefined;
+    }
+    this.#ticks ??= this.#runtime.timers.every(TICK_MS, this.#onChange);
+    const unasked = awaited.filter(({ name }) => !this.#askedAt.has(name));
+    const expected = awaited.filter((one) => !isSlow(one)).length - unasked.length;
+    const wanted = Math.max(0, ENOUGH_COPIES - this.#copies - expected);
+    const failed = awaited.filter((one) => isSlow(one) && !this.#inFlight.has(one.name));
+    const next = wanted > 0 ? this.#runtime.random.shuffle(unasked).slice(0, wanted) : [];
+    for (const holder of [...next, ...(this.#copies === 0 ? failed : [])])
+      void this.#pull(memberlist, holder);
+    const names = awaited.slice(0, MAX_NAMED).map(({ name }) => name);
+    return `its seeds hold no values, and members that do have not sent theirs yet: ${names.join(', ')}`;
+  }
+
+  [Symbol.dispose](): void {
+    this.#isOver = true;
+    this.#ticks?.[Symbol.dispose]();
+  }
+
+  #hadHoldersAsSeeds(others: readonly Member[]): boolean {
+    const seeds = others.filter(({ address }) => this.#sources.has(formatAddress(address)));
+    return (seeds.length > 0 ? seeds : others).every(holdsValues);
+  }
+
+  /** Never rejects. */
+  async #pull(memberlist: Memberlist, holder: Member): Promise<void> {
+    const { name } = holder;
+    this.#askedAt.set(name, this.#runtime.clock.now());
+    this.#inFlight.add(name);
+    try {
+      const { pairs } = splitPairs(await memberlist.pullState(holder));
+      if (pairs.some((bytes) => isPrivateCodec(decodeKeyValuePair(bytes).codec))) this.#copies += 1;
+      this.#answered.add(name);
+    } catch (err) {
+      this.#runtime.log.debug({ member: name, err }, 'the values of a member could not be pulled');
+    }
+    this.#inFlight.delete(name);
+    if (!this.#isOver) this.#onChange();
+  }
+}
