@@ -1,0 +1,201 @@
+import { describe, expect, test } from 'vitest';
+import { TestCluster } from '../support/cluster.ts';
+
+const MINUTE = 60_000;
+const keysAt = async ({ kv }) => (await kv.ephemeral().list()).map(({ key }) => key);
+const heldAt = ({ kv }) => kv.entry('ml/ephemeral')?.value.size ?? 0;
+
+async function started(count = 3, options = {}) {
+  const cluster = new TestCluster();
+  const nodes = await cluster.startMany(count, options);
+  const wait = (ms) => cluster.runtime.runFor(ms);
+  await wait(20_000);
+  const cutOff = (node) =>
+    cluster.network.partition(
+      [node.ip],
+      nodes.filter((other) => other !== node).map(({ ip }) => ip),
+    );
+  return { cluster, nodes, wait, cutOff };
+}
+
+function eventsAt({ kv }) {
+  const events = [];
+  void (async () => {
+    for await (const { type, key } of kv.ephemeral().watch())
+      if (key) events.push(`${type} ${key}`);
+  })();
+  return events;
+}
+
+describe('a value with ttlMs', () => {
+  test('ends at its time at all members, and leaves nothing', async () => {
+    const { nodes, wait } = await started();
+    const events = eventsAt(nodes[1]);
+    await nodes[0].kv.ephemeral({ prefix: 'tokens/', ttlMs: 5000 }).set('t', 'ann');
+    await wait(4999);
+    expect(await nodes[2].kv.ephemeral().get('tokens/t')).toBe('ann');
+    expect(await nodes[2].kv.values().list()).toEqual([]);
+    await wait(1);
+    expect(await keysAt(nodes[2])).toEqual([]);
+    await wait(1000);
+    expect(events).toEqual(['put tokens/t', 'delete tokens/t']);
+    expect(nodes.map(heldAt)).toEqual([0, 0, 0]);
+  });
+
+  test('that another member renews survives a member that was cut off', async () => {
+    const { nodes, wait, cutOff } = await started();
+    const sessions = nodes[0].kv.ephemeral({ ttlMs: 10_000 });
+    const events = eventsAt(nodes[1]);
+    const renew = async (times) => {
+      for (let step = 0; step < times; step++)
+        await sessions.set('s', 'ann').then(() => wait(3000));
+    };
+    await renew(2);
+    const cut = cutOff(nodes[2]);
+    await renew(6);
+    cut[Symbol.dispose]();
+    await renew(20);
+    expect([events, await keysAt(nodes[2])]).toEqual([['put s'], ['s']]);
+  });
+
+  test.each([
+    ['a delete', (values) => values.delete('t')],
+    ['a shorter lease', (values) => values.set('t', 'brief')],
+  ])('does not return from a member that has missed %s', async (_, replace) => {
+    const { nodes, wait, cutOff } = await started();
+    await nodes[0].kv.ephemeral({ ttlMs: 60 * MINUTE }).set('t', 'ann');
+    await wait(2000);
+    const cut = cutOff(nodes[2]);
+    await replace(nodes[1].kv.ephemeral({ ttlMs: 1000 }));
+    await wait(30 * MINUTE);
+    cut[Symbol.dispose]();
+    await wait(2 * MINUTE);
+    expect(await Promise.all(nodes.map(keysAt))).toEqual([[], [], []]);
+  });
+
+  test('is handed over by a member that leaves', async () => {
+    const { cluster, nodes } = await started(2);
+    const tokens = nodes[1].kv.ephemeral({ ttlMs: MINUTE });
+    await Promise.all(Array.from({ length: 3000 }, (_, at) => tokens.set(`${at}`, at)));
+    await cluster.settle(nodes[1].kv.leave({ strict: true }));
+    expect(await keysAt(nodes[0])).toHaveLength(3000);
+  });
+});
+
+describe('a value without ttlMs', () => {
+  test('lasts for hours, and through a long pause of its writer', async () => {
+    const { cluster, nodes, wait } = await started(2);
+    const events = eventsAt(nodes[0]);
+    await nodes[1].kv.ephemeral().set('api', 1);
+    await wait(120 * MINUTE);
+    expect(events).toEqual(['put api']);
+    const paused = cluster.network.pause(nodes[1].ip);
+    nodes[1].virtual.pause();
+    await wait(30 * MINUTE);
+    nodes[1].virtual.resume();
+    paused[Symbol.dispose]();
+    await wait(MINUTE);
+    expect(events).toEqual(['put api', 'delete api', 'put api']);
+  });
+
+  test.each([
+    ['shutdown', 1000],
+    ['close', 15_000],
+  ])('ends after its writer calls %s(), within %i ms', async (stop, withinMs) => {
+    const { cluster, nodes, wait } = await started();
+    await nodes[2].kv.ephemeral().set('api', 1);
+    await wait(2000);
+    expect(await keysAt(nodes[0])).toEqual(['api']);
+    await cluster.settle(nodes[2].kv[stop]());
+    await wait(withinMs);
+    expect(await keysAt(nodes[0])).toEqual([]);
+    await wait(15 * MINUTE);
+    expect(heldAt(nodes[0])).toBe(0);
+  });
+
+  test('does not pass to a new process with the same name', async () => {
+    const config = { randomizeName: false };
+    const { cluster, nodes, wait } = await started(2, { config });
+    await nodes[1].kv.ephemeral().set('old', 1);
+    await wait(2000);
+    await cluster.settle(nodes[1].kv.close());
+    const next = await cluster.start(
+      { config: { join: ['10.0.0.1:7946'], ...config } },
+      nodes[1].ip,
+    );
+    await cluster.settle(next.kv.ephemeral().set('new', 1));
+    await wait(3000);
+    expect([await keysAt(nodes[0]), await keysAt(next)]).toEqual([['new'], ['new']]);
+  });
+
+  test('that is a default loses against a write, and replaces the default of a member that has gone', async () => {
+    const { cluster, nodes, wait } = await started();
+    const [a, b, c] = nodes.map(({ kv }) => kv.ephemeral());
+    await Promise.all([a.set('x', 1), b.setDefault('x', 0), c.setDefault('y', 'c')]);
+    await wait(2000);
+    await cluster.settle(nodes[2].kv.shutdown());
+    await wait(2000);
+    await b.setDefault('y', 'b');
+    await wait(2000);
+    expect((await a.list()).map(({ value }) => value)).toEqual([1, 'b']);
+  });
+});
+
+describe('limits', () => {
+  const LARGE = 'x'.repeat(60_000);
+  const fill = async (values, prefix) => {
+    for (let at = 0; ; at++) {
+      const error = await values.set(`${prefix}${at}`, LARGE).catch((caught) => caught);
+      if (error) return { count: at, error };
+    }
+  };
+
+  test('refuse a write beyond 4 MiB, and take no room of the store', async () => {
+    const { nodes, wait } = await started(2, { config: { maxBytes: 100_000 } });
+    const tokens = nodes[0].kv.ephemeral({ ttlMs: 2 * MINUTE });
+    expect(await fill(tokens, 't')).toMatchObject({
+      count: 69,
+      error: { code: 'ML_KV_VALUES_FULL' },
+    });
+    await tokens.set('t0', LARGE);
+    await wait(MINUTE);
+    expect(await keysAt(nodes[1])).toHaveLength(69);
+    await nodes[1].kv.values().set('flag', LARGE);
+    await nodes[1].kv.counter('visits').add();
+    expect(await nodes[1].kv.counter('visits').value()).toBe(1);
+    await wait(MINUTE + 1000);
+    await tokens.set('later', LARGE);
+  });
+
+  test('after a partition into three full sides, reads reject until the values have expired', async () => {
+    const { nodes, wait, cutOff } = await started();
+    const cuts = nodes.map(cutOff);
+    for (const { kv, name } of nodes) await fill(kv.ephemeral({ ttlMs: 3 * MINUTE }), name);
+    for (const cut of cuts) cut[Symbol.dispose]();
+    await wait(2 * MINUTE);
+    await expect(keysAt(nodes[0])).rejects.toMatchObject({ code: 'ML_KV_EPHEMERAL_OVERFLOW' });
+    expect(await nodes[0].kv.counter('visits').value()).toBe(0);
+    await wait(MINUTE + 1000);
+    expect(await Promise.all(nodes.map(keysAt))).toEqual([[], [], []]);
+  });
+
+  test('a stream of tokens keeps the size flat', async () => {
+    const { nodes, wait } = await started(1);
+    const tokens = nodes[0].kv.ephemeral({ ttlMs: 10_000 });
+    for (let second = 0; second < 300; second++) {
+      for (let at = 0; at < 20; at++) await tokens.set(`${second}-${at}`, at);
+      await tokens.delete(`${second}-0`);
+      await wait(1000);
+      expect(heldAt(nodes[0])).toBeLessThanOrEqual(220);
+    }
+  });
+
+  test.each([{ ttlMs: 60 }, { ttlMs: 2 ** 40 }, { ttlMs: '60s' }, { ttl: 60_000 }])(
+    'the options %o are refused',
+    async (options) => {
+      const [{ kv }] = (await started(1)).nodes;
+      expect(() => kv.ephemeral(options)).toThrow('ttlMs');
+      await expect(kv.ephemeral().set('k', 1, { durable: true })).rejects.toThrow('remove durable');
+    },
+  );
+});
