@@ -5,6 +5,7 @@ import { address, goTo, linkTo } from '../address.ts';
 import { needsToken } from '../data/api.ts';
 import { discardDraft } from '../data/draft.ts';
 import { values } from '../data/values.ts';
+import { EphemeralValues } from '../parts/ephemeral-values.tsx';
 import { KeyName } from '../parts/key-name.tsx';
 import { Unanswered } from '../parts/unanswered.tsx';
 import { KEY_FIELD, ValueEditor } from '../parts/value-editor.tsx';
@@ -13,7 +14,7 @@ import { CHANGES_AT } from '../root.ts';
 const MAX_ROWS = 200;
 const MAX_PREVIEW = 120;
 
-/** The plain values, live, and an editor for one of them. */
+/** The plain values, live, an editor for one of them, and the ephemeral values. */
 export function ValuesPage(): JSX.Element {
   const [texts, problem] = [values.texts.value, values.problem.value];
   const search = address.value.choices.get('q') ?? '';
@@ -92,6 +93,7 @@ export function ValuesPage(): JSX.Element {
         )}
       </div>
       <ValueEditor name={chosen} texts={texts} />
+      <EphemeralValues search={search} />
     </section>
   );
 }

@@ -52,7 +52,7 @@ const commonOptions = {
   ring: {
     type: 'string',
     value: '<name>',
-    help: "The ring, except for members and kv. Default: the node's.",
+    help: "The ring, except for members, kv and counter. Default: the node's.",
   },
   url: {
     type: 'string',
@@ -100,6 +100,12 @@ const ownOptions = {
   replicas: { type: 'string', value: '<n>', help: 'How many instances the ring must have.' },
   'only-ring': { type: 'boolean', help: 'Judge no other ring of the product.' },
   force: { type: 'boolean', help: 'Even if the instance may be alive or the key is in use.' },
+  ephemeral: { type: 'boolean', help: 'Use the values that end by themselves.' },
+  ttl: {
+    type: 'string',
+    value: '<time>',
+    help: 'Set an ephemeral value that lives this long, such as 30s.',
+  },
   hash: {
     type: 'string',
     value: '<name>',

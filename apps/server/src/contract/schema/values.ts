@@ -39,3 +39,36 @@ export const valueEventSchemas = {
     .describe('All values that existed at the start have been sent.')
     .meta({ id: 'Synced' }),
 };
+
+// ---- /ephemeral, /ephemeral/<key> ----
+
+export const ephemeralValueSchema = z
+  .object({
+    ...jsonValueSchema.shape,
+    leftMs: z.number().optional().describe('The time until the value ends, if it has a ttl.'),
+    member: z
+      .string()
+      .optional()
+      .describe('The member with which the value ends, if it has no ttl.'),
+  })
+  .meta({ id: 'EphemeralValue' });
+export type EphemeralValue = Described<typeof ephemeralValueSchema>;
+
+export const ephemeralValuesSchema = z
+  .array(ephemeralValueSchema)
+  .describe('By key.')
+  .meta({ id: 'EphemeralValues' });
+
+// ---- /counters, /counters/<key> ----
+
+export const amountSchema = z
+  .int({ error: 'send one integer, such as 1 or -5' })
+  .describe('An integer, which may be negative.')
+  .meta({ id: 'Amount' });
+
+export const counterSchema = z
+  .object({ key: z.string(), total: z.number() })
+  .meta({ id: 'Counter' });
+export type CounterTotal = Described<typeof counterSchema>;
+
+export const countersSchema = z.array(counterSchema).describe('By key.').meta({ id: 'Counters' });

@@ -1,4 +1,6 @@
 import type { Endpoint } from '../endpoint.ts';
+import { counterEndpoints } from './counters.ts';
+import { ephemeralEndpoints } from './ephemeral.ts';
 import { historyEndpoints } from './history.ts';
 import { productEndpoint } from './product.ts';
 import { ringEndpoints } from './ring.ts';
@@ -14,4 +16,6 @@ export const endpoints: readonly Endpoint[] = [
   ...historyEndpoints,
   ...storeEndpoints,
   ...valueEndpoints,
+  ...ephemeralEndpoints,
+  ...counterEndpoints,
 ];

@@ -1,0 +1,89 @@
+import { counterCodec, type MemberlistKv } from '@ml/kv';
+import * as z from 'zod';
+import {
+  amountSchema,
+  type CounterTotal,
+  counterSchema,
+  countersSchema,
+} from '../../../contract/schema/values.ts';
+import { prefixQuery, problem, refuse, refuseUnlessWritable, storeOf } from '../data-access.ts';
+import { type Endpoint, endpoint } from '../endpoint.ts';
+import { keyOf, parseValue } from '../value-input.ts';
+
+/** The prefix of the keys under which the store keeps its plain and ephemeral values. */
+const OWN_KEYS = 'ml/';
+
+const ofKey = { path: '/counters/{key}', query: z.object({}), answer: counterSchema };
+
+const list = endpoint({
+  method: 'GET',
+  path: '/counters',
+  summary: 'The counters whose keys have a prefix',
+  query: prefixQuery,
+  answer: countersSchema,
+  run: async ({ context, query }) => {
+    const kv = storeOf(context);
+    const keys = await kv
+      .client(counterCodec)
+      .list(query.prefix ?? '')
+      .catch(refuse);
+    const counters = keys.filter((key) => kv.entry(key)?.codecId === counterCodec.id);
+    return await Promise.all(
+      counters.sort((a, b) => (a < b ? -1 : 1)).map((key) => totalOf(kv, key)),
+    );
+  },
+});
+
+const get = endpoint({
+  ...ofKey,
+  method: 'GET',
+  summary: 'The total of a counter, which is 0 for a new one',
+  run: ({ context, request, rest }) => totalOf(storeOf(context), keyOf(request, rest)),
+});
+
+const add = endpoint({
+  ...ofKey,
+  method: 'POST',
+  summary: 'Adds an integer to a counter, and returns its total at this node. A retry adds again',
+  body: amountSchema,
+  hasRawBody: true,
+  parseBody: parseValue,
+  run: async ({ context, request, rest, body: amount }) => {
+    const key = keyOf(request, rest);
+    refuseUnlessWritable(context);
+    const kv = storeOf(context);
+    // The commands of `ml-server kv` take both kinds of key.
+    if (key.startsWith(OWN_KEYS) || (await kv.values().get(key).catch(refuse)) !== undefined) {
+      const detail = `${JSON.stringify(key)} is the key of a JSON value, or of the store itself.`;
+      throw problem(409, 'The key is taken', detail, 'Choose another key.');
+    }
+    await kv.counter(key).add(amount).catch(refuse);
+    return await totalOf(kv, key);
+  },
+});
+
+const deletion = endpoint({
+  ...ofKey,
+  method: 'DELETE',
+  summary: 'Deletes a counter for all members, and returns its last total',
+  hasRawBody: true,
+  run: async ({ context, request, rest }) => {
+    const key = keyOf(request, rest);
+    refuseUnlessWritable(context);
+    const kv = storeOf(context);
+    const last = await totalOf(kv, key);
+    await kv.client(counterCodec).delete(key).catch(refuse);
+    return last;
+  },
+});
+
+/** Counters, for services in any language. */
+export const counterEndpoints: readonly Endpoint[] = [list, get, add, deletion];
+
+async function totalOf(kv: MemberlistKv, key: string): Promise<CounterTotal> {
+  try {
+    return { key, total: await kv.counter(key).value() };
+  } catch (error) {
+    return refuse(error);
+  }
+}
