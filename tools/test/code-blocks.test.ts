@@ -85,7 +85,7 @@ const PROGRAMS = [
   'examples/chat/src/main.ts',
   'examples/ingesters/src/distributor.ts',
   'examples/ingesters/src/ingester.ts',
-  'examples/ingesters/src/main.ts',
+  'examples/small-services/src/logs.ts',
   'examples/rooms/src/main.ts',
   'examples/redis-streams/deploy/kubernetes.yaml',
   'apps/sim/test/scenario/programs/backup.mjs',
