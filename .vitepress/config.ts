@@ -67,7 +67,7 @@ export default defineConfig({
       section(
         'Operate',
         'docs/guides',
-        'observe observe-pyroscope console restart operate sidecar configure-memberlist runbooks',
+        'observe observe-pyroscope console restart operate kubernetes sidecar configure-memberlist runbooks',
       ),
       section(
         'Simulate',

@@ -71,7 +71,7 @@ const RUN_BY_A_TEST: readonly (readonly [page: RegExp, languages: string, test: 
 
 /** Commands that CI cannot run, the pages that may have them, and the words in which CONTRIBUTING.md admits that. */
 const NOT_RUN: readonly (readonly [command: RegExp, page: RegExp, admission: string])[] = [
-  [/^(kubectl|docker) /, /\/(observe|restart)\.md$/, '`docker` and `kubectl` commands as written'],
+  [/^(kubectl|docker) /, /\/(kubernetes|restart)\.md$/, '`docker` and `kubectl` commands as written'],
   [/^ml-sim advise /, /\/tuning\.md$/, "the guide's commands as written"],
 ];
 
@@ -190,7 +190,7 @@ test.for([
   ['sh', 'kubectl apply --filename deploy/brew.yaml'],
   ['sh', 'kubectl exec ml-observer -- ml-server -memberlist.brew=1'],
 ])('a new %s block fails: %s', ([language = '', code = '']) => {
-  expect(() => check('docs/guides/observe.md', { language, code, line: 1 })).toThrow();
+  expect(() => check('docs/guides/kubernetes.md', { language, code, line: 1 })).toThrow();
 });
 
 test.for(['tasks', 'codecs', 'troubleshooting'])('in %s.md, only a program is run', (guide) => {

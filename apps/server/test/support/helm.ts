@@ -48,6 +48,6 @@ export async function installChart(sources = guideSources()): Promise<ProductClu
 }
 
 function guideSources(): string[] {
-  const urls = repositoryFile('docs/guides/observe.md').matchAll(/\/\/pyroscope-([a-z-]+):4040/g);
+  const urls = repositoryFile('docs/guides/kubernetes.md').matchAll(/\/\/pyroscope-([a-z-]+):4040/g);
   return [...urls].map(([, component]) => component);
 }
