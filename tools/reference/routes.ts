@@ -65,7 +65,7 @@ export async function routesPage(): Promise<string> {
   ]);
   return `# HTTP routes
 
-\`ml-server\` serves these on port 4040. Changes, values and \`/config\` need [a local request or the admin token](security.md#the-pages-of-ml-server).
+\`ml-server\` serves these on port 4040. Changes, values and \`/config\` need [the admin token](security.md#the-pages-of-ml-server) or, if there is none, a local request.
 
 ## API
 
