@@ -209,6 +209,36 @@ describe('the search list', () => {
     );
   });
 
+  test.each([
+    ['fails', { rcode: RCODE.SERVFAIL }, []],
+    ['is silent', undefined, []],
+    ['has records', { records: [a('ready.svc', '10.0.0.9')] }, ['10.0.0.9']],
+  ])(
+    'a name that is denied where it had records, while the upstream %s',
+    async (_what, upstream, expected) => {
+      let own: Answer = { records: [a('ready.svc.cluster.test', '10.0.0.1')] };
+      const answer = ({ name, type }: Question) => {
+        if (name === 'ready.svc')
+          return type === TYPE.A ? upstream : upstream && { rcode: upstream.rcode };
+        if (name !== 'ready.svc.cluster.test') return { rcode: RCODE.NXDOMAIN };
+        return type === TYPE.A ? own : { rcode: own.rcode };
+      };
+      const use = async (resolver) => {
+        const lookUp = () => resolver.lookupAddresses('ready.svc', {});
+        expect(await lookUp()).toEqual(['10.0.0.1']);
+        if (upstream?.rcode) {
+          own = { rcode: RCODE.SERVFAIL };
+          await expect(lookUp()).rejects.toThrow(DnsQueryError);
+        }
+        own = { rcode: RCODE.NXDOMAIN };
+        expect([await lookUp(), await lookUp()]).toEqual([expected, expected]);
+      };
+      await withServer(answer, use, {
+        conf: 'search svc.cluster.test cluster.test\noptions ndots:5\n',
+      });
+    },
+  );
+
   test('is not used for an absolute name', async () => {
     await withServer(
       () => ({ rcode: RCODE.NXDOMAIN }),

@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import { problemSchema } from '../../contract/schema/common.ts';
+import { isGuarded } from '../guard.ts';
 import type { Endpoint, OtherContent } from './endpoint.ts';
 
 /** The OpenAPI 3.1 document of the endpoints, made of their schemas. */
@@ -31,8 +32,7 @@ export function openApi(endpoints: readonly Endpoint[], version: string): object
         adminToken: {
           type: 'http',
           scheme: 'bearer',
-          description:
-            'The content of -server.admin-token-file. Changes need it if that flag is set.',
+          description: 'A token of -server.admin-token-file. It is needed if that flag is set.',
         },
       },
     },
@@ -54,7 +54,9 @@ function operation({ method, path, summary, query, body, answer, readsOnly }: En
     operationId: operationId(method, path),
     summary,
     // The empty alternative makes the token optional.
-    ...(method !== 'GET' && readsOnly !== true && { security: [{ adminToken: [] }, {}] }),
+    ...(((method !== 'GET' && readsOnly !== true) || isGuarded(`/api/v1${path}`)) && {
+      security: [{ adminToken: [] }, {}],
+    }),
     ...(parameters.length > 0 && { parameters }),
     ...(body && {
       requestBody: { required: true, content: { 'application/json': { schema: refTo(body) } } },
