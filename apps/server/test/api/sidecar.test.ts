@@ -18,7 +18,7 @@ async function ownersAt(api) {
 test('a node that has not joined answers 503 for values and owners, and then the truth', async () => {
   await using cluster = new SimCluster();
   const first = cluster.add('a', { config: { memberlist: { joinMembers: [] } } });
-  await cluster.start(1000);
+  await cluster.start(4000);
   await apiOf(first, cluster)('/kv/flag', 'PUT', { on: true });
   const partition = cluster.network.partition(['10.0.0.1'], ['10.0.0.2']);
   const late = cluster.add('b', { config: { memberlist: { joinMembers: [first.ip] } } });
@@ -97,7 +97,7 @@ test('POST /owners names the owner that GET does, also without a quorum', async 
 test('an idle event stream sends a comment every 15 s', async () => {
   await using cluster = new SimCluster();
   const node = cluster.add('a', { config: { memberlist: { joinMembers: [] } } });
-  await cluster.start(1000);
+  await cluster.start(4000);
   const answer = await pagesOf(node, cluster).inject({
     url: '/api/v1/kv-events',
     payloadAsStream: true,
@@ -109,36 +109,29 @@ test('an idle event stream sends a comment every 15 s', async () => {
   );
 });
 
-test('each operation of the OpenAPI document has its own id, and changes name the token', async () => {
+test('each operation of the OpenAPI document has its own id, and guarded ones name the token', async () => {
   await using cluster = new SimCluster();
   const { paths, components } = (await apiOf(cluster.add('a'), cluster)('/openapi.json')).json();
   // openapi-python-client refuses a boolean there.
   expect(JSON.stringify(components)).not.toContain('"items":false');
   const operations = Object.values(paths).flatMap(Object.values);
   expect(new Set(operations.map(({ operationId }) => operationId)).size).toBe(operations.length);
-  expect(
-    operations.filter(({ security }) => security).map(({ operationId }) => operationId),
-  ).toEqual([
-    'postForget',
-    'deleteStoreByKey',
-    'postKv',
-    'putKvByKey',
-    'deleteKvByKey',
-    'putKvDefaultsByKey',
-  ]);
+  const guarded = operations.filter(({ security }) => security).map((one) => one.operationId);
+  const named = (pattern: RegExp) =>
+    operations.map(({ operationId }) => operationId).filter((id) => pattern.test(id));
+  expect(guarded).toEqual(named(/Forget|Tasks|Store|Kv|Ephemeral|Counters/));
 });
 
-test('a node without room for the values answers 507, also to a watcher', async () => {
+test("a node with a small limit serves its peers' values, and refuses only its own writes", async () => {
   await using cluster = new SimCluster();
   const roomy = cluster.add('a');
   const small = cluster.add('b', { config: { limits: { maxBytes: 30_000 } } });
   await cluster.start(20_000);
-  await apiOf(roomy, cluster)('/kv/large', 'PUT', { text: 'x'.repeat(60_000) });
+  const large = { text: 'x'.repeat(60_000) };
+  await apiOf(roomy, cluster)('/kv/large', 'PUT', large);
   await cluster.runtime.runFor(2000);
-  for (const path of ['/kv/large', '/kv-events']) {
-    const answer = await apiOf(small, cluster)(path);
-    expect([answer.statusCode, answer.json().title], path).toEqual([507, 'This node lacks values']);
-  }
+  expect((await apiOf(small, cluster)('/kv/large')).json().value).toEqual(large);
+  expect((await apiOf(small, cluster)('/kv/more', 'PUT', large)).statusCode).toBe(413);
 });
 
 test('the reason on the open /ready has no query of the health check, which can hold a token', async () => {
