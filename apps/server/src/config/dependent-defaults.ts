@@ -5,18 +5,27 @@ import type { ServerConfig } from './server-config.ts';
 /** An observer that returns before it has declared its old members dead can merge two installations that swapped addresses. */
 const OBSERVER_REJOIN_MS = 60_000;
 
+/** Fills in the defaults that depend on other options. `isSet` tells whether a flag or the file sets an option. */
+export function withDefaults(config: ServerConfig, isSet: (flag: string) => boolean): ServerConfig {
+  const ring = withRingDefaults(config.ring, isSet);
+  const rejoinsSlowly = ring.mode === 'observer' && !isSet('cluster.rejoin-interval');
+  const slow = rejoinsSlowly && { rejoinIntervalMs: OBSERVER_REJOIN_MS };
+  return { ...config, ring, cluster: { ...config.cluster, ...slow } };
+}
+
 /**
- * Fills in the defaults that depend on other options, and checks what depends on those.
+ * As {@link withDefaults}, and checks what depends on those defaults.
  * @param explicit the options that a flag or the file sets
  * @param flags those on the command line. A printed file lists every option, so a default in a file asks for nothing.
  * @throws {ConfigError}
  */
 export function withDependentDefaults(
-  config: ServerConfig,
+  given: ServerConfig,
   explicit: readonly string[],
   flags: readonly string[],
 ): ServerConfig {
-  const ring = withRingDefaults(config.ring, (flag) => explicit.includes(flag));
+  const config = withDefaults(given, (flag) => explicit.includes(flag));
+  const { ring } = config;
   const faults = idleClassicFlags(ring, (flag) => flags.includes(flag)).map((flag) => ({
     flag,
     message: `-${flag} has no effect with the basic lifecycler: remove it, or set -ring.lifecycler=classic`,
@@ -29,7 +38,5 @@ export function withDependentDefaults(
     });
   }
   if (faults.length > 0) throw new ConfigError(faults.map((one) => ({ source: 'check', ...one })));
-  const rejoinsSlowly = ring.mode === 'observer' && !explicit.includes('cluster.rejoin-interval');
-  const slow = rejoinsSlowly && { rejoinIntervalMs: OBSERVER_REJOIN_MS };
-  return { ...config, ring, cluster: { ...config.cluster, ...slow } };
+  return config;
 }

@@ -1,4 +1,4 @@
-import { type Ring, Write } from '@ml/ring';
+import { quorumStrategy, type Ring, Write } from '@ml/ring';
 import { MlError } from '@ml/runtime';
 import type { SimNode } from '../world/servers/member.ts';
 import type { Sample } from './findings.ts';
@@ -34,7 +34,7 @@ export function ringFigures(
 
 /** Looks up keys in the rings of all live nodes, and compares the answers. */
 export function lookUp(
-  live: readonly SimNode[],
+  { live, nodes }: { readonly live: readonly SimNode[]; readonly nodes: readonly SimNode[] },
   keys: readonly number[],
 ): Pick<Sample, 'lookupsAgree' | 'lookupsSucceed'> {
   const answers = new Map<string, string>();
@@ -43,26 +43,37 @@ export function lookUp(
   let lookupsSucceed = true;
   for (const node of live) {
     if (node.ring === undefined) continue;
+    const quorum = quorumOf(node, nodes);
     for (const key of keys) {
       // An ml-server beside a product has a ring of its own.
       const at = `${node.spec.cluster} ${hasProduct ? node.ring.key : ''} ${key}`;
-      const { found, owners } = ownersOf(node.ring, key);
+      const { healthy, owners } = ownersOf(node.ring, key);
       const known = answers.get(at);
       if (known === undefined) answers.set(at, owners);
       else if (known !== owners) lookupsAgree = false;
-      if (!found) lookupsSucceed = false;
+      if (healthy < quorum) lookupsSucceed = false;
     }
   }
   return { lookupsAgree, lookupsSucceed };
 }
 
-/** The owners of a key, or the error code when the ring finds none. */
-function ownersOf(ring: Ring, key: number): { readonly found: boolean; readonly owners: string } {
+/**
+ * How many replicas of a key must be healthy. A product's ring checks that itself. The ring of ml-server finds an owner
+ * while one replica is healthy, but a request needs a majority.
+ */
+function quorumOf({ spec }: SimNode, nodes: readonly SimNode[]): number {
+  if (spec.product !== undefined) return 1;
+  const servers = nodes.filter((one) => one.spec.cluster === spec.cluster).length;
+  return quorumStrategy.required(Math.min(spec.config.ring.replicationFactor, servers));
+}
+
+/** The healthy owners of a key, or the error code when the ring finds none. */
+function ownersOf(ring: Ring, key: number): { readonly healthy: number; readonly owners: string } {
   try {
     const { instances } = ring.get(key, Write);
-    return { found: true, owners: instances.map(({ id }) => id).join(' ') };
+    return { healthy: instances.length, owners: instances.map(({ id }) => id).join(' ') };
   } catch (error) {
-    if (error instanceof MlError) return { found: false, owners: error.code };
+    if (error instanceof MlError) return { healthy: 0, owners: error.code };
     throw error;
   }
 }

@@ -1,7 +1,8 @@
 import { loadConfig } from '@ml/config';
 import { defaultsOf } from '@ml/config/internal';
 import { isRecord } from '@ml/runtime/internal';
-import { idleClassicFlags, withRingDefaults } from '@ml/server/internal/flags';
+import { withDefaults } from '@ml/server/internal';
+import { idleClassicFlags } from '@ml/server/internal/flags';
 import { overlaid, type SimConfig, simSection } from '../world/servers/config.ts';
 
 /** A configuration as YAML has it, not checked yet. */
@@ -20,7 +21,7 @@ export function configOf(...trees: readonly ConfigTree[]): SimConfig {
   const tree = withLifecycler(trees.reduce(overlaid, {}));
   const config = loadConfig(simSection, { yaml: JSON.stringify(tree) });
   const isSet = (flag: string): boolean => valueAt(tree, pathOf(flag)) !== undefined;
-  return { ...config, ring: withRingDefaults(config.ring, isSet) };
+  return withDefaults(config, isSet);
 }
 
 /** Whether a path such as `ring.final_sleep` is that of a setting which only the classic lifecycler has. */

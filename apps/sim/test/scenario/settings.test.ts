@@ -71,3 +71,19 @@ test.each([
 ])('a setting without effect is reported: %s', (text, keys, set) => {
   expect(inspect(keys, set).warnings).toEqual([expect.stringContaining(text)]);
 });
+
+test.each([
+  ['no such limit', {}, 'limits.received-bytes=1000'],
+  ['not encrypted', { nodes: [{ count: 3, config: { 'secret.file': '/secret' } }] }, 'seed=1'],
+  [
+    'gives each node its address',
+    { timeline: [{ at: '5s', deploy: { config: { 'bind-port': 9000 } } }] },
+    'seed=1',
+  ],
+])('an option that cannot work is refused: %s', (text, keys, set) => {
+  expect(() => inspect(keys, set)).toThrow(text);
+});
+
+test('an option of real hosts may be listed with its default, as in a printed file', () => {
+  expect(inspect({ config: { memberlist: { bind_port: 7946 } } }).warnings).toEqual([]);
+});

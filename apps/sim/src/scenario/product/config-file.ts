@@ -4,6 +4,7 @@ import { chartOf, type ProductName, parseYaml, productIn, unwrap } from '@ml/ser
 import { SimUsageError } from '../../errors.ts';
 import { type ConfigTree, memberlistBlock } from '../config-tree.ts';
 import { YAML_PATHS } from '../option-names.ts';
+import { withoutRealHost } from '../unsimulated.ts';
 import { withoutHosts } from './blueprint.ts';
 import { isManifests, workloadsIn } from './manifests.ts';
 import { readProductText } from './node-product-text.ts';
@@ -76,8 +77,12 @@ export function parseProductFile(
   };
 }
 
-/** Parses the file of an ml-server, without the names and addresses of real hosts. @throws {SimUsageError | ConfigError} */
-export function parseServerFile(text: string): ConfigTree {
+/**
+ * Parses the file of an ml-server, without the names and addresses of real hosts.
+ * @returns `dropped`: the other options that only a real host has.
+ * @throws {SimUsageError | ConfigError}
+ */
+export function parseServerFile(text: string): ReturnType<typeof withoutRealHost> {
   const owner = productIn(text);
   if (owner !== undefined)
     throw new SimUsageError(
@@ -85,11 +90,11 @@ export function parseServerFile(text: string): ConfigTree {
     );
   const tree = treeIn(text);
   const ring = Object.entries(isRecord(tree['ring']) ? tree['ring'] : {});
-  return {
+  return withoutRealHost({
     ...tree,
     memberlist: withoutHosts(memberlistBlock(tree)),
     ring: Object.fromEntries(ring.filter(([key]) => !key.startsWith('instance_'))),
-  };
+  });
 }
 
 function treeIn(text: string): ConfigTree {

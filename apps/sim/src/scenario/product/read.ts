@@ -81,7 +81,11 @@ export class ProductReader {
           'the flags and replicas in these manifests are not read here: ml-sim init turns them into a scenario';
         this.warnings.push({ path: at, message });
       }
-      if (product === 'ml-server') return overlaid(parseServerFile(text), inline);
+      if (product === 'ml-server') {
+        const { tree, dropped } = parseServerFile(text);
+        if (dropped.length > 0) this.#warnUnused(at, dropped);
+        return overlaid(tree, inline);
+      }
       const { tree, unknown } = parseProductFile(text, product);
       if (unknown.length > 0) this.#warnUnused(at, unknown);
       this.#files.set(at.join(), tree);
