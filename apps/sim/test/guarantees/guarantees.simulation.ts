@@ -1,6 +1,5 @@
 import { errorMessage } from '@ml/runtime';
 import { expect, test } from 'vitest';
-import { builtRelease, PREVIOUS_RELEASE } from '../../../../interop/harness/releases.ts';
 import { FIRST_DEPLOY_SEED, FIRST_MIXED_SEED, FIRST_TASK_SEED, guaranteeSearch } from './search.ts';
 
 /** Seeds that have found a fault, each with the situation that it needs. */
@@ -54,12 +53,4 @@ test.each(seeds)('members, the store and rings keep their guarantees: seed %i', 
   using search = await guaranteeSearch({ firstSeed: seed, seeds: 1 });
   const found = await search.explorer.run(search.explorer.whole(seed));
   expect(found && errorMessage(found.error)).toBeUndefined();
-});
-
-test('the search finds the absent reads, lone rings and overlapping tasks of 0.10.0', async () => {
-  const checkout = await builtRelease(PREVIOUS_RELEASE);
-  using search = await guaranteeSearch({ firstSeed: CUT_OFF_SEED, seeds: 1 }, checkout);
-  const found = await search.explorer.run(search.explorer.whole(CUT_OFF_SEED));
-  for (const text of ['read a value as absent', 'had a ring of its own', 'had several tasks'])
-    expect(errorMessage(found?.error)).toContain(text);
 });

@@ -123,9 +123,7 @@ export async function guaranteeSearch(
           ...env,
           INDEX: String(index),
           ROLE: roleOf(index),
-          // The previous release is open without a secret, and refuses the word.
-          SECRET:
-            env.SECRET || (checkout === THIS_CHECKOUT && roleOf(index) !== 'r' ? 'plaintext' : ''),
+          SECRET: env.SECRET || 'plaintext',
         }),
       });
       const cutOff = new CutOff();

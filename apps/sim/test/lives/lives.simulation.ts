@@ -1,0 +1,76 @@
+import { describe, expect, test } from 'vitest';
+import { builtRelease, PREVIOUS_RELEASE } from '../../../../interop/harness/releases.ts';
+import { ROOT } from '../../../../tools/packaging/workspace.ts';
+import { RULES } from './ledger.ts';
+import { loadLibrary } from './library.ts';
+import { live } from './life.ts';
+import { setupOf } from './setup.ts';
+
+const RELEASE_0_11_0 = 'a3aef256';
+/** The first seed that finds each of its faults. */
+const FAULTS_OF_0_11_0 = [
+  [57, `${RULES.absent}, in a full store, for good`],
+  [1, `${RULES.undeleted}, for good`],
+  [10, `${RULES.absent}, in a blocked rollout, for good`],
+  [6, `${RULES.absent}, behind seeds without values`],
+  [3, `${RULES.overlap}, when a deploy adds or drops a call`],
+] as const;
+const SAMPLE = FAULTS_OF_0_11_0.map(([seed]) => seed);
+const SEEDS = new Set([...SAMPLE, ...Array.from({ length: 6 }, (_, at) => at + 1)]);
+
+const library = await loadLibrary({ tested: ROOT, previous: await builtRelease(PREVIOUS_RELEASE) });
+
+test.each(process.env.ML_SAMPLE ? SAMPLE : [...SEEDS])(
+  'a cluster keeps every acknowledged operation through its life: seed %i',
+  async (seed) => {
+    const { violations, operations } = await live(library, setupOf(seed));
+    expect(Object.fromEntries(violations)).toEqual({});
+    expect(operations).toBeGreaterThan(20);
+  },
+);
+
+describe('the search finds a fault of 0.11.0', async () => {
+  const checkout = await builtRelease(RELEASE_0_11_0);
+  const release = await loadLibrary({ tested: checkout, previous: checkout });
+
+  test.each(FAULTS_OF_0_11_0)('with seed %i: %s', async (seed, kind) => {
+    expect([...(await live(release, setupOf(seed))).violations.keys()]).toContain(kind);
+  });
+});
+
+/** Replaces a method of an object with `change(original, ...arguments)`. */
+function changed<T>(object: T, method: string, change): T {
+  const original = object[method].bind(object);
+  return Object.assign(object, { [method]: (...all) => change(original, ...all) });
+}
+
+const inStore = (method: string, change) => ({
+  prepareMemberlistKv: (options) =>
+    changed(library.tested.prepareMemberlistKv(options), method, change),
+});
+
+test.each([
+  [
+    RULES.counter,
+    inStore('counter', (counter, key) =>
+      changed(counter(key), 'add', (add, n) => add(Math.abs(n))),
+    ),
+  ],
+  [
+    RULES.ephemeral,
+    inStore('ephemeral', (ephemeral, options) => ephemeral(options && { ttlMs: 3_600_000 })),
+  ],
+  [
+    RULES.idle,
+    {
+      joinRing: async (options) =>
+        changed(await library.tested.joinRing(options), 'runPerKey', (run, keys, task) =>
+          run(keys.slice(1), task),
+        ),
+    },
+  ],
+])('the search finds a planted fault: %s', async (rule, fault) => {
+  const faulty = { ...library, tested: { ...library.tested, ...fault } };
+  const setup = { ...setupOf(2), hasTasks: true, steps: ['stepClock' as const] };
+  expect([...(await live(faulty, setup)).violations.keys()]).toContain(rule);
+});

@@ -1,0 +1,193 @@
+/** One process of the program, from its start to its end. */
+import type { MemberlistKv } from '@ml/kv';
+import type { JoinedRing } from '@ml/ring';
+import { Client, isSaved, tenantCodecOf } from './client.ts';
+import { type Knowledge, type Operation, RULES, UNDECIDABLE } from './ledger.ts';
+import { PORT, type Process, type Program, type Volume, type World } from './world.ts';
+
+/** The keys of each call of `runPerKey()`. */
+export const TASK_KEYS = 6;
+/** With the default of five minutes, a life would have to last for hours. */
+const TOMBSTONE_TIMEOUT_MS = 20_000;
+
+export class Pod implements Process {
+  readonly name: string;
+  readonly ip: string;
+  readonly program: Program;
+  readonly volume: Volume | undefined;
+  readonly runtime;
+  readonly knows: Knowledge;
+  state: Process['state'] = 'starting';
+  /** Set when its first read has succeeded. */
+  client: Client | undefined;
+  readonly circumstance: string | undefined;
+  readonly #world: World<Pod>;
+  #kv: MemberlistKv | undefined;
+  #ring: JoinedRing | undefined;
+
+  static ipOf(number: number): string {
+    return `10.0.${number >> 7}.${(number & 127) + 1}`;
+  }
+
+  constructor(world: World<Pod>, number: number, program: Program, volume: Volume | undefined) {
+    this.name = `pod-${number}`;
+    this.ip = Pod.ipOf(number);
+    this.program = program;
+    this.volume = volume;
+    this.runtime = world.time.node(this.name, { clockSkewMs: world.drawSkewMs() });
+    this.knows = new Set(volume?.knows);
+    this.#world = world;
+    if (world.setup.join.includes('valueless')) this.circumstance = 'behind seeds without values';
+    if (world.policy?.ips.includes(this.ip))
+      this.circumstance = `${this.circumstance ?? ''} in a blocked rollout`.trim();
+    world.trace(`${this.name} starts at ${this.ip}${volume?.text ? ' with a file' : ''}`);
+    world.changedAtMs = world.now;
+    const [first, ...others] = world.running.filter(({ client }) => client !== undefined);
+    const common = [...(first?.knows ?? [])].filter((one) =>
+      others.every(({ knows }) => knows.has(one)),
+    );
+    world.listed.add(this);
+    this.#run(common).catch((error) => {
+      if (this.state === 'starting')
+        world.report(this, { rule: RULES.error, detail: error.stack }, 'at the start');
+    });
+  }
+
+  async waitingFor(): Promise<string> {
+    return (await this.#ring?.waitingFor()) ?? this.#kv?.waitingFor ?? 'the start has not ended';
+  }
+
+  onSaved(): void {
+    for (const operation of this.knows) if (isSaved(operation)) this.volume?.knows.add(operation);
+  }
+
+  /** As SIGTERM. Never rejects. */
+  async stop(): Promise<void> {
+    const world = this.#world;
+    const hadJoined = this.client !== undefined;
+    this.state = 'stopping';
+    world.trace(`${this.name} stops`);
+    const wasDisturbed = world.isDisturbed;
+    const isClean = await this.#kv?.shutdown().then(
+      () => true,
+      (error) => world.reportError(this, error),
+    );
+    if (isClean && hadJoined) this.onSaved();
+    if (isClean && !wasDisturbed && !world.isDisturbed && world.ready.length > 0)
+      for (const operation of this.knows) world.handedOver.add(operation);
+    else world.handedOver.clear();
+    this.#end();
+    world.listed.delete(this);
+  }
+
+  /** The machine is lost. DNS lists the pod for `listedMs` longer. */
+  crash(listedMs: number): void {
+    const world = this.#world;
+    world.trace(`${this.name} crashes`);
+    world.handedOver.clear();
+    this.#end();
+    world.fault(listedMs, () => world.listed.delete(this));
+  }
+
+  #end(): void {
+    this.state = 'gone';
+    this.runtime.crash();
+    this.#world.network.kill(this.ip);
+    this.#world.changedAtMs = this.#world.now;
+    for (const pods of this.#world.tasks.values()) pods.delete(this);
+  }
+
+  /** @param common what all running members knew when this one started */
+  async #run(common: readonly Operation[]): Promise<void> {
+    const world = this.#world;
+    const { setup, network, resolver } = world;
+    const { packages } = this.program;
+    const kv = packages.prepareMemberlistKv({
+      name: this.name,
+      join: setup.join.map((service) => `dns+${service}:${PORT}`),
+      codecs: [tenantCodecOf(packages)],
+      runtime: this.runtime,
+      transport: network.transport({ host: this.ip, port: PORT }),
+      resolver,
+      tombstoneTimeoutMs: TOMBSTONE_TIMEOUT_MS,
+      valuesFile: this.volume && this.#fileOn(this.volume),
+      ...setup.limits,
+    });
+    this.#kv = kv;
+    await kv.start();
+    const ring = setup.hasTasks
+      ? await packages.joinRing({ kv, name: 'workers', config: { numTokens: 16 } })
+      : undefined;
+    this.#ring = ring;
+    for (const call of this.program.calls) {
+      const keys = Array.from({ length: TASK_KEYS }, (_, at) => `${call}-${at}`);
+      ring?.runPerKey(keys, (key, { signal }) => this.#task(key, signal));
+    }
+    const client = new Client(world, this, kv);
+    // A program that reads at once, and tries again after an error.
+    while (!(await client.isAnswering())) await this.#sleep(1000);
+    this.#inherit(common);
+    await client.readAll();
+    this.client = client;
+    await (ring ?? kv).ready({ timeoutMs: 0 });
+    if (this.state === 'starting') this.state = 'ready';
+    world.trace(`${this.name} is ready`);
+  }
+
+  /** A newcomer must know what all members knew before it started, as far as one of them is still there. */
+  #inherit(common: readonly Operation[]): void {
+    const world = this.#world;
+    const { policy, running, setup } = world;
+    const newcomers = running.filter(({ ip }) => policy?.ips.includes(ip)).length;
+    const old = running.length - newcomers;
+    if (
+      setup.join.join() === 'all' &&
+      policy?.ips.includes(this.ip) &&
+      newcomers > old &&
+      old > 0
+    ) {
+      world.report(this, { rule: UNDECIDABLE.outnumbered, detail: `${newcomers} against ${old}` });
+      // The two clusters are as the sides of a partition.
+      world.fault(policy.untilMs - world.now);
+      return;
+    }
+    for (const operation of common)
+      if (running.some(({ knows }) => knows.has(operation))) this.knows.add(operation);
+  }
+
+  async #task(key: string, signal: AbortSignal): Promise<void> {
+    const world = this.#world;
+    const pods = world.tasks.get(key) ?? new Set();
+    const [other] = pods;
+    if (other !== undefined && !world.isDisturbed) {
+      const isChanged = other.program.calls.length !== this.program.calls.length;
+      const verdict = { rule: RULES.overlap, detail: `${key} still runs on ${other.name}` };
+      world.report(
+        this,
+        verdict,
+        isChanged ? 'when a deploy adds or drops a call' : this.circumstance,
+      );
+    }
+    world.tasks.set(key, pods.add(this));
+    await new Promise((resolve) => signal.addEventListener('abort', resolve));
+    await this.#sleep(world.setup.drainMs);
+    pods.delete(this);
+  }
+
+  #sleep(ms: number): Promise<void> {
+    return new Promise((resolve) => this.runtime.timers.after(ms, resolve));
+  }
+
+  #fileOn(volume: Volume) {
+    const write = (text: string): boolean => {
+      if (this.state !== 'gone') volume.text = text;
+      return true;
+    };
+    return {
+      path: `/data/${this.name}`,
+      read: async () => volume.text,
+      write: async (text: string) => void write(text),
+      append: async (text: string) => volume.text !== undefined && write(volume.text + text),
+    };
+  }
+}
