@@ -27,7 +27,7 @@ const workers = ['a', 'b', 'c'].map((name) => {
   const worker = { name, child, owner: '' };
   createInterface(child.stdout).on('line', (line) => {
     console.log(`${name}: ${line}`);
-    worker.owner = /^3 have started.* is at ([abc])/.exec(line)?.[1] ?? '';
+    worker.owner = /^\d running.* is at ([abc])/.exec(line)?.[1] ?? '';
   });
   return worker;
 });

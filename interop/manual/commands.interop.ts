@@ -159,13 +159,15 @@ describe.concurrent('as written', { timeout: 900_000 }, () => {
     const workers = await Promise.all(
       names.map((name) => terminals.start(`node worker.mjs ${name}`)),
     );
-    const ownerAt = (name: string) =>
-      /^3 have started; customer-42 is at (\w)$/.exec(
+    const lineAt = (name: string) =>
+      /^(\d) running; customer-42 is at (\w)/.exec(
         workers[names.indexOf(name)].lines().at(-1) ?? '',
-      )?.[1];
+      );
+    const ownerAt = (name: string) => lineAt(name)?.[2];
     const agreeAmong = (live: readonly string[]) =>
       soon(`one owner among ${live}`, terminals, () => {
         expect(live).toContain(ownerAt(live[0]));
+        expect(live.map((name) => Number(lineAt(name)?.[1]))).toEqual(live.map(() => live.length));
         expect(new Set(live.map(ownerAt)).size).toBe(1);
       });
     await agreeAmong(names);
@@ -178,7 +180,7 @@ describe.concurrent('as written', { timeout: 900_000 }, () => {
     await using terminals = await Terminals.in(project);
     const script = [
       'node worker.mjs a >$TMPDIR/out &',
-      'until grep -s started $TMPDIR/out; do sleep 1; done',
+      'until grep -s running $TMPDIR/out; do sleep 1; done',
       'kill -INT $! && wait $!',
     ];
     expect(await terminals.run(script.join('\n'))).toContain('customer-42 is at a');

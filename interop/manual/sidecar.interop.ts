@@ -25,6 +25,8 @@ test("sidecar.md as written: values spread, and a killed service's key moves wit
   expect(output).toContain(`${value}${value}[${value}]`);
   expect(output).toContain(`event: put\ndata: ${value}`);
   expect(output).toContain(`${value}Written here, spreading: limits/rate`);
+  expect(output).toMatch(/^services\/billing\/\d+ +\d+ B +in [1-3]s$.*billing has vanished/ms);
+  expect(output).toContain('[{"key":"usage/acme","total":7}]');
   const [moved, from, to, seconds] =
     /moved from (web-\d) to (web-\d) in (\d+) s/.exec(output) ?? expect.fail(output);
   process.stdout.write(`${moved}\n`);

@@ -3,11 +3,11 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 
 import {
-  endlessFeeds,
   envOf,
   logTraffic,
   sourceOf,
   started,
+  startedPollers,
 } from '../../examples/small-services/test/world.ts';
 import { PREVIOUS_RELEASE, programOnRelease } from '../harness/releases.ts';
 import { afterStep } from './upgrade-steps.ts';
@@ -27,10 +27,7 @@ async function migrate(sim, name, afterSecondStep) {
 }
 
 test('the pollers repeat and skip no item', async () => {
-  const { replace, delivered, repeated, skipped } = endlessFeeds();
-  const { sim, call } = await started(await released('pollers'), { replace });
-  for (let at = 0; at < 9; at++) await call('addFeed', `feed-${at}`, 'http://feeds');
-  await sim.advance('10s');
+  const { sim, delivered, repeated, skipped } = await startedPollers(await released('pollers'));
   expect(delivered.size).toBe(9);
   await sim.deploy({ program: sourceOf('pollers') });
   expect([repeated(), skipped()]).toEqual([0, 0]);

@@ -1,4 +1,4 @@
-/** The world outside the pollers. The tests replace this module. */
+/** Where the pollers get their items from, and where the items go. */
 
 /** The ids of a feed's items after the given one, in ascending order. */
 export async function fetchItems(url: string, after: number): Promise<readonly number[]> {

@@ -1,10 +1,8 @@
 import { expect, test } from 'vitest';
-import { endlessFeeds, logTraffic, sourceOf, started } from './world.ts';
+import { logTraffic, sourceOf, started, startedPollers } from './world.ts';
 
 test('the pollers repeat nothing in a deploy, skip nothing in faults, and restart a feed that is added again', async () => {
-  const { replace, delivered, repeated, skipped } = endlessFeeds();
-  const { sim, call } = await started(sourceOf('pollers'), { replace });
-  for (let at = 0; at < 9; at++) await call('addFeed', `feed-${at}`, 'http://feeds');
+  const { sim, call, delivered, repeated, skipped } = await startedPollers(sourceOf('pollers'));
   await sim.deploy();
   expect([delivered.size, repeated(), skipped()]).toEqual([9, 0, 0]);
 

@@ -11,25 +11,29 @@ export const envOf = ({ address, index }) => ({
 
 /** Three replicas of a program, in three zones. */
 export async function started(program, options = {}) {
-  const sim = await simulate({ program, env: envOf, ...options });
+  const sim = await simulate({ program, env: envOf, hostnames: ['app.internal'], ...options });
   await sim.advance('25s');
   return { sim, call: (...args) => sim.replicas.at(-1).call(...args) };
 }
 
-/** Feeds that always have two more items, and what has been delivered of each. */
-export function endlessFeeds() {
+/** Pollers of nine feeds that always have two more items, and what they have delivered of each. */
+export async function startedPollers(program) {
+  const fetch = async (url) => {
+    const after = Number(new URL(url).searchParams.get('after'));
+    return new Response(`${after + 1}\n${after + 2}`);
+  };
+  const { sim, call } = await started(program, { replace: { fetch } });
   const delivered = new Map();
-  const fake = {
-    fetchItems: async (_, after) => [after + 1, after + 2],
-    deliver: async (feed, item) => void delivered.set(feed, [...(delivered.get(feed) ?? []), item]),
-  };
+  sim.onLog(({ text }) => {
+    const [, feed, item] = /^(feed-\d) (\d+)$/.exec(text) ?? [];
+    if (feed) delivered.set(feed, [...(delivered.get(feed) ?? []), Number(item)]);
+  });
+  for (let at = 0; at < 9; at++) await call('addFeed', `feed-${at}`, 'http://feeds');
+  await sim.advance('5s');
   const sum = (count) => [...delivered.values()].reduce((total, items) => total + count(items), 0);
-  return {
-    delivered,
-    replace: { [sourceOf('feeds')]: fake },
-    repeated: () => sum((items) => items.length - new Set(items).size),
-    skipped: () => sum((items) => Math.max(...items) - new Set(items).size),
-  };
+  const repeated = () => sum((items) => items.length - new Set(items).size);
+  const skipped = () => sum((items) => Math.max(...items) - new Set(items).size);
+  return { sim, call, delivered, repeated, skipped };
 }
 
 /** Appends a line and reads the stream twice a second. A read is wrong if it lacks an acknowledged line. */

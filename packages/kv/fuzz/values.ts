@@ -6,6 +6,7 @@ import type { Codec } from '../src/codecs/codec.ts';
 import { counterCodec } from '../src/codecs/counter.ts';
 import { electedReplicaCodec } from '../src/codecs/elected-replica.ts';
 import type { AnyMergeable } from '../src/codecs/mergeable.ts';
+import { ephemeralCodec } from '../src/ephemeral/codec.ts';
 
 interface Format {
   readonly codec: Codec<AnyMergeable>;
@@ -26,6 +27,21 @@ const FORMATS: readonly Format[] = [
     codec: counterCodec,
     pack: (message) => message,
     seed: encodeUtf8('{"a":[1,0],"__proto__":[9007199254740991,2]}'),
+  },
+  {
+    codec: ephemeralCodec,
+    pack: (message) => message,
+    seed: new ProtobufWriter()
+      .bytes(
+        1,
+        new ProtobufWriter()
+          .text(1, 'key')
+          .text(2, '[1]')
+          .int64(4, UNIX_MS + 1)
+          .int64(5, UNIX_MS + 2)
+          .finish(),
+      )
+      .finish(),
   },
   {
     codec: beaconsCodec,
@@ -49,7 +65,7 @@ export const valueSeeds: readonly Uint8Array[] = FORMATS.map(({ seed }, at) =>
   concatBytes([Uint8Array.of(at), seed]),
 );
 
-/** Any bytes are a counter, beacons or an elected replica that can be merged and relayed, or an error of the codec. */
+/** Any bytes are a counter, leases, beacons or an elected replica that can be merged and relayed, or an error of the codec. */
 export function fuzzValue(input: Uint8Array): void {
   const format = FORMATS[(input[0] ?? 0) % FORMATS.length];
   assert(format !== undefined, 'the index is in range');
