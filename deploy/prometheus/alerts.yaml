@@ -208,15 +208,14 @@ groups:
       - alert: MlStoreFull
         # The series of rejections appears only with the first one, which increase() does not see.
         expr: >-
-          increase(ml_kv_evicted_keys_total[10m]) > 0
-          or on (job, instance) increase(ml_kv_rejected_pairs_total{reason="too_many_keys"}[10m]) > 0
+          increase(ml_kv_rejected_pairs_total{reason="too_many_keys"}[10m]) > 0
           or on (job, instance) (
             ml_kv_rejected_pairs_total{reason="too_many_keys"} > 0 unless ml_kv_rejected_pairs_total offset 10m
           )
         labels:
           severity: critical
         annotations:
-          summary: "The store of {{ $labels.instance }} is full and drops keys"
+          summary: "The store of {{ $labels.instance }} has no room for the values of its peers"
           runbook_url: docs/guides/runbooks.md#mlstorefull
 
       - alert: MlValuesNotSaved

@@ -6,6 +6,7 @@ import type { Codec } from '../src/codecs/codec.ts';
 import { counterCodec } from '../src/codecs/counter.ts';
 import { electedReplicaCodec } from '../src/codecs/elected-replica.ts';
 import type { AnyMergeable } from '../src/codecs/mergeable.ts';
+import { resetsCodec } from '../src/counters/reset-shares.ts';
 import { ephemeralCodec } from '../src/ephemeral/codec.ts';
 
 interface Format {
@@ -44,6 +45,11 @@ const FORMATS: readonly Format[] = [
       .finish(),
   },
   {
+    codec: resetsCodec,
+    pack: (message) => message,
+    seed: encodeUtf8('[[["k","w.1",[2,1],9],["k","m-3",[1,0],8]],[[-1,["w",5,[2,3]]],[-1]],5]'),
+  },
+  {
     codec: beaconsCodec,
     pack: snappyEncode,
     seed: snappyDecode(beaconsCodec.encode(beacons), { maxBytes: 1000 }),
@@ -65,7 +71,7 @@ export const valueSeeds: readonly Uint8Array[] = FORMATS.map(({ seed }, at) =>
   concatBytes([Uint8Array.of(at), seed]),
 );
 
-/** Any bytes are a counter, leases, beacons or an elected replica that can be merged and relayed, or an error of the codec. */
+/** Any bytes are a value of one of these formats that can be merged and relayed, or an error of the codec. */
 export function fuzzValue(input: Uint8Array): void {
   const format = FORMATS[(input[0] ?? 0) % FORMATS.length];
   assert(format !== undefined, 'the index is in range');

@@ -18,7 +18,6 @@ const reference = z
 
 /** Metrics that dskit does not have. */
 const OURS = [
-  'ml_kv_evicted_keys_total',
   'ml_kv_store_fill_ratio',
   'ml_kv_heartbeats_broadcast',
   'ml_kv_rejected_pairs_total',

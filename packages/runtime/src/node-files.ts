@@ -1,9 +1,13 @@
 import { type FileHandle, open, rename, rm } from 'node:fs/promises';
 import { dirname } from 'node:path';
+import { errorCode } from './errors.ts';
+
+/** With these codes, Windows, shared folders of virtual machines and some network shares refuse to open or sync a folder. */
+const NO_FOLDER_SYNC = ['EINVAL', 'ENOTSUP', 'ENOSYS', 'EBADF', 'EISDIR', 'EPERM', 'EACCES'];
 
 /** How {@link replaceFile} makes the new file. */
 export interface Replacement {
-  /** Where it is written first: in the folder of the target. */
+  /** Where it is written first: on the file system of the target. */
   readonly temporary: string;
   readonly write: (file: FileHandle) => Promise<void>;
   /** Runs when the new file is complete. If it throws, the old one stays. */
@@ -24,8 +28,10 @@ export async function replaceFile(
     await rm(temporary, { force: true });
     throw error;
   }
-  // Makes the rename durable. Windows cannot sync a folder.
-  if (process.platform !== 'win32') await synced(dirname(target), 'r');
+  // Makes the rename durable, where the file system can.
+  await synced(dirname(target), 'r').catch((error: unknown) => {
+    if (!NO_FOLDER_SYNC.includes(errorCode(error) ?? '')) throw error;
+  });
 }
 
 /** Opens a file or a folder, changes it and syncs it. Only its owner can read a file that this creates. */

@@ -16,7 +16,11 @@ import {
 import { withDependentDefaults } from '../config/dependent-defaults.ts';
 import { ringKeyOf } from '../config/flags/ring.ts';
 import { configWithoutSecret } from '../config/own-secret.ts';
-import { hasPrintedSecretFile, wasPrintedWhole, withoutJoinWait } from '../config/printed-file.ts';
+import {
+  hasPrintedSecretFile,
+  wasPrintedWhole,
+  withoutRemovedOptions,
+} from '../config/printed-file.ts';
 import type { RingKnowledge } from '../config/ring-knowledge.ts';
 import { type ServerConfig, serverSection } from '../config/server-config.ts';
 import { type Skipped, skippedOf } from '../config/skipped.ts';
@@ -118,7 +122,7 @@ export function readConfig(
   const otherFile = given.texts.at(-1)?.text;
   const canBeShared = file !== undefined && ignoreUnknownKeys;
   const shared = canBeShared ? ((otherFile ? undefined : named) ?? productIn(file)) : undefined;
-  const { yaml, warnings: outdated } = withoutJoinWait(
+  const { yaml, warnings: outdated } = withoutRemovedOptions(
     shared ? expand(shared, file ?? '') : (file ?? ''),
   );
   const unknownKeys: ConfigFault[] = [];

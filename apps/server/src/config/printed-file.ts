@@ -4,15 +4,18 @@ import { isRecord } from '@ml/runtime/internal';
 /** The block as it was printed. Its second option does not exist any more. */
 const PRINTED_JOIN_WAIT = /^(values:\r?\n +file_path:.*\r?\n) +join_wait: *(.*)/m;
 
-/** The text with an empty line for `values.join_wait`, and a warning unless that had its default. */
-export function withoutJoinWait(yaml: string): {
+/** The line as it was printed, with the default of an option that does not exist any more. */
+const PRINTED_SENDER_PERCENT = /^ +sender_percent: *1(?=\r?$)/m;
+
+/** The text with empty lines for the options that are gone, and a warning unless `values.join_wait` had its default. */
+export function withoutRemovedOptions(yaml: string): {
   readonly yaml: string;
   readonly warnings: readonly string[];
 } {
   const value = PRINTED_JOIN_WAIT.exec(yaml)?.[2] ?? 'auto';
   const warning = 'values.join_wait is ignored: a node answers 503 until it has joined. Remove it';
   return {
-    yaml: yaml.replace(PRINTED_JOIN_WAIT, '$1'),
+    yaml: yaml.replace(PRINTED_JOIN_WAIT, '$1').replace(PRINTED_SENDER_PERCENT, ''),
     warnings: value === 'auto' ? [] : [warning],
   };
 }

@@ -21,7 +21,7 @@ export class PrefixWatch implements Watcher {
   readonly #known: Set<string>;
   readonly #wakeUps = new Mailbox<true>({ capacity: 1 });
   #sweepAbove: number;
-  #failure: (() => Error) | undefined;
+  #failure: Error | undefined;
 
   constructor(options: PrefixWatchOptions) {
     this.#options = options;
@@ -37,8 +37,8 @@ export class PrefixWatch implements Watcher {
     this.#wakeUps.push(true);
   }
 
-  /** Makes {@link changes} throw, and skip those that wait. */
-  fail(error: () => Error): void {
+  /** Makes {@link changes} throw `error` instead of yielding further keys. */
+  fail(error: Error): void {
     this.#failure ??= error;
     this.#wakeUps.push(true);
   }
@@ -63,7 +63,7 @@ export class PrefixWatch implements Watcher {
         else this.#known.delete(key);
         yield { key, value: exists ? read(key) : undefined };
       }
-      if (this.#failure !== undefined) throw this.#failure();
+      if (this.#failure !== undefined) throw this.#failure;
     }
   }
 

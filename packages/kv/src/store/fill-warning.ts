@@ -22,9 +22,6 @@ export class FillWarning {
     if (budgets.maxFillRatio < RESET_BELOW) this.#hasWarned = false;
     if (this.#hasWarned || budgets.maxFillRatio < WARN_AT || budgets.fillRatio() < WARN_AT) return;
     this.#hasWarned = true;
-    this.#log.warn(
-      budgets.usage,
-      'the store is half full: delete unused keys, and replace old counters, which grow with each process that changes them',
-    );
+    this.#log.warn(budgets.usage, 'the store is half full: delete unused keys and counters');
   }
 }

@@ -1,5 +1,4 @@
 import { utf8Length } from '@ml/wire/internal';
-import { valuesCodec } from './codec.ts';
 import { parseValuesFile } from './file-format.ts';
 import { checkRoom, checkValueKey, jsonOfValue } from './limits.ts';
 
@@ -13,7 +12,7 @@ export function decodeValuesFile(
   path: string,
   label?: string,
 ): ReadonlyMap<string, unknown> {
-  return new Map(parseValuesFile(text, { path, label, codec: valuesCodec }).values.entries());
+  return new Map(parseValuesFile(text, { path, label }).values.entries());
 }
 
 /**

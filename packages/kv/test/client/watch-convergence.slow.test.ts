@@ -58,8 +58,12 @@ test.each([1, 2, 3, 4, 5, 6])(
     c = new TestCluster(seed);
     const random = seededRandom(seed);
     const config = { join: [`10.0.0.1:${PORT}`], rejoinIntervalMs: 60_000 };
-    // The last one is too small, and evicts keys.
-    for (const more of [{}, { notifyIntervalMs: 500 }, { maxKeys: 40 }])
+    // The last one is too small, and refuses keys.
+    for (const more of [
+      {},
+      { notifyIntervalMs: 500 },
+      { maxKeys: 40, capacity: { keys: 40, bytes: 0 } },
+    ])
       await c.start({ config, more });
     const pick = () => c.nodes[random.int(3)];
     pick().virtual.setSkewMs(seed % 2 ? -600_000 : 600_000);

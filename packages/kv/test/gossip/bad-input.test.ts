@@ -22,7 +22,7 @@ async function setUp(): Promise<{ c: TestCluster; node: TestNode; peer: RawPeer 
   const node = await cluster.start({
     codecs: [mapCodec, other, opaqueRingCodec],
     config: { historyBytes: 1 << 20 },
-    more: { maxKeys: 50 },
+    more: { maxKeys: 50, capacity: { keys: 50, bytes: 0 } },
   });
   return { c: cluster, node, peer: await RawPeer.create(cluster) };
 }
@@ -103,15 +103,7 @@ describe('a message of a peer', () => {
     expect(node.kv.entry('k')).toMatchObject({ codecId: 'map', version: 1 });
   });
 
-  test('with a new key replaces another key of the same sender when the store is full', async () => {
-    const { node, peer } = await setUp();
-    for (let i = 0; i < 60; i += 1) await peer.pair(node, { ...good, key: `key ${i}` });
-    expect(node.metrics.value('ml_kv_evicted_keys_total')).toBe(10);
-    expect(node.kv.status().store).toHaveLength(50);
-    expect(node.kv.entry('key 59')).toBeDefined();
-  });
-
-  test('with a new key is refused when the store is full of keys that must stay', async () => {
+  test('with a new key is refused when the store is at its capacity', async () => {
     const { c, node, peer } = await setUp();
     for (let i = 0; i < 50; i += 1) await put(c, node, `own ${i}`, 'a', 1);
     await peer.pair(node, good);

@@ -71,7 +71,10 @@ test.each([
   { fault: 'an old partition', partitionMs: 300_000, reason: /no other member/ },
 ])('leaving says what $fault has kept back', async ({ partitionMs, reason }) => {
   c = new TestCluster();
-  const [peer, writer] = [await c.start({ more: { maxKeys: 1 } }), await c.start({ config })];
+  const [peer, writer] = [
+    await c.start({ more: { maxKeys: 1, capacity: { keys: 1, bytes: 0 } } }),
+    await c.start({ config }),
+  ];
   await put(c, peer, 'first', 'a', 1);
   if (partitionMs > 0) c.network.partition([peer.ip], [writer.ip]);
   await c.runtime.runFor(partitionMs);

@@ -34,7 +34,9 @@ describe('leaving', () => {
     await c.runtime.runFor(5000);
     const visits = first.kv.counter('visits');
     await visits.add(1);
+    const written = first.kv.values().set('before', 1);
     const left = first.kv.shutdown();
+    await written;
     const late = [
       visits.add(1),
       first.client.cas('k', () => undefined),
@@ -44,6 +46,7 @@ describe('leaving', () => {
       expect(reason).toHaveProperty('code', 'ML_KV_CLOSED');
     await c.settle(left);
     expect(await second.kv.counter('visits').value()).toBe(1);
+    expect(await second.kv.values().get('before')).toBe(1);
   });
 
   test('waits for own changes to be sent, but only up to the limit', async () => {

@@ -12,82 +12,48 @@ const fresh = (): TestCluster => {
 };
 afterEach(() => cluster.close());
 
+const config = { join: '10.0.0.1:7946' };
 const more = { maxKeys: 100 };
+const capacity = { keys: 1000, bytes: 100_000 };
 const item = { codec: 'map', value: utf8('{"a":{"t":1,"v":1}}') };
 const junk = (count: number, name = 'junk'): readonly Partial<KeyValuePair>[] =>
   Array.from({ length: count }, (_, i) => ({ ...item, key: `${name} ${i}` }));
 
-const evicted = (node: TestNode) => node.metrics.value('ml_kv_evicted_keys_total') ?? 0;
-
-describe('a store that a stranger has filled with junk', () => {
-  test('still takes new keys, here and on the other members, and loses none of them', async () => {
-    const c = fresh();
-    const nodes = await c.startMany(4, { more });
-    const [first, second] = nodes;
-    if (first === undefined || second === undefined) return expect.unreachable();
-    const attacker = await RawPeer.create(c);
-    await attacker.push(first, ...junk(150));
-    await c.runtime.runFor(120_000);
-    expect(nodes.map((node) => node.kv.status().store.length)).toEqual([100, 100, 100, 100]);
-    const real = ['real 1', 'real 2', 'real 3'];
-    for (const key of real) await put(c, second, key, 'a', 7);
-    await c.runtime.runFor(2000);
-    for (const node of nodes) {
-      expect(real.map((key) => seen(node, key, 'a'))).toEqual([7, 7, 7]);
-      expect(node.kv.status().store).toHaveLength(100);
-    }
-    await attacker.push(second, ...junk(1000, 'more junk'));
-    await c.runtime.runFor(120_000);
-    expect(real.map((key) => seen(second, key, 'a'))).toEqual([7, 7, 7]);
-    const lines = c.log.lines.filter(({ message }) => message.includes('over its budget'));
-    expect(lines.length).toBeGreaterThan(0);
-    expect(lines.length).toBeLessThan(10);
-  });
-
-  test('keeps the keys that a program watches, whoever wrote them', async () => {
-    const c = fresh();
-    const node = await c.start({ more });
-    const attacker = await RawPeer.create(c);
-    const watch = node.client.watchKey('ring')[Symbol.asyncIterator]();
-    await c.settle(watch.next());
-    await attacker.pair(node, { ...item, key: 'ring' });
-    await attacker.push(node, ...junk(100));
-    for (let i = 0; i < 300; i += 1) await attacker.pair(node, { ...item, key: `late ${i}` });
-    expect(evicted(node)).toBe(300);
-    expect(seen(node, 'ring', 'a')).toBe(1);
-    await watch.return?.();
-  });
-
-  test('does not evict keys of senders that keep to their budget', async () => {
-    const c = fresh();
-    const node = await c.start({ more: { ...more, maxSenderPercent: 10 } });
-    const honest = await RawPeer.create(c, '10.0.8.1');
-    const attacker = await RawPeer.create(c);
-    await honest.push(node, ...junk(10, 'honest'));
-    await attacker.push(node, ...junk(90));
-    for (let i = 0; i < 300; i += 1) await attacker.pair(node, { ...item, key: `late ${i}` });
-    expect(evicted(node)).toBe(300);
-    const kept = node.kv.status().store.filter(({ key }) => key.startsWith('honest'));
-    expect(kept).toHaveLength(10);
-  });
+test("a store at its limit takes all its peers' keys, and refuses only its own new ones", async () => {
+  const c = fresh();
+  const [first, second] = await c.startMany(2, { more });
+  await put(c, second, 'mine', 'a', 1);
+  await (await RawPeer.create(c)).push(first, ...junk(1000));
+  await c.runtime.runFor(120_000);
+  for (const node of [first, second]) {
+    expect(await node.client.list('')).toHaveLength(1001);
+    await expect(put(c, node, 'new', 'a', 1)).rejects.toBeInstanceOf(StoreFullError);
+    await put(c, node, 'mine', 'a', 2);
+  }
 });
 
-test('large values of peers are refused, and evicted for small ones, when all values together are too large', async () => {
+test('tombstones and dead writes do not fill a small store', async () => {
   const c = fresh();
-  const node = await c.start({ more: { maxBytes: 100_000 } });
-  const attacker = await RawPeer.create(c);
-  const value = utf8(JSON.stringify({ a: { t: 1, v: 'x'.repeat(30_000) } }));
-  for (const key of ['one', 'two', 'three', 'four'])
-    await attacker.pair(node, { ...item, key, value });
-  expect(node.kv.status().store).toHaveLength(3);
-  await put(c, node, 'mine', 'a', 'y'.repeat(30_000));
-  expect(seen(node, 'mine', 'a')).toBe('y'.repeat(30_000));
-  expect(evicted(node)).toBe(1);
+  const values = (await c.start({ more: { maxBytes: 2000 } })).kv.values();
+  for (let n = 0; n < 500; n++) {
+    await values.set(`job-${n}`, n);
+    await values.delete(`job-${n}`);
+  }
+  await expect(values.set('large', 'x'.repeat(5000))).rejects.toBeInstanceOf(StoreFullError);
+});
+
+test('a full store takes the deletes of its smallest values, whose tombstones are longer', async () => {
+  const c = fresh();
+  const [large, small] = [await c.start(), await c.start({ config, more: { maxBytes: 2000 } })];
+  for (let n = 0; n < 500; n++) await large.kv.values().set(`${n}`, 1);
+  await c.runtime.runFor(65_000);
+  for (let n = 0; n < 500; n++) expect(await small.kv.values().delete(`${n}`)).toBe(true);
+  await small.kv.values().set('again', 1);
 });
 
 test('heartbeats of large values do not count as growth', async () => {
   const c = fresh();
-  const node = await c.start({ more: { maxBytes: 100_000 } });
+  const node = await c.start({ more: { maxBytes: 100_000, capacity } });
   const peer = await RawPeer.create(c);
   await put(c, node, 'mine', 'a', 1);
   for (let t = 1; t <= 100; t += 1) {
@@ -95,8 +61,7 @@ test('heartbeats of large values do not count as growth', async () => {
     await peer.pair(node, { ...item, key: 'theirs', value });
     await c.runtime.runFor(1000);
   }
-  expect(evicted(node)).toBe(0);
-  expect(node.kv.entry('theirs')).toBeDefined();
+  expect(await node.client.list('')).toEqual(['mine', 'theirs']);
 });
 
 describe('a key that keeps growing', () => {
@@ -138,10 +103,10 @@ describe('a key that keeps growing', () => {
   });
 
   test.each(['pair', 'push'] as const)(
-    'is refused to a peer (%s), while heartbeats of other keys and its deletion still arrive',
+    'is refused to a peer (%s) at the capacity, while heartbeats of other keys and its deletion still arrive',
     async (via) => {
       const c = fresh();
-      const node = await c.start({ more: { maxBytes } });
+      const node = await c.start({ more: { maxBytes, capacity } });
       const peer = await RawPeer.create(c);
       await put(c, node, 'big', 'a', 1);
       await put(c, node, 'ring', 'mine', 1);
@@ -165,14 +130,4 @@ describe('a key that keeps growing', () => {
       expect(node.kv.entry('big')?.deleted).toBe(true);
     },
   );
-
-  test('evicts the keys of a flood', async () => {
-    const c = fresh();
-    const node = await c.start({ more: { maxBytes } });
-    const peer = await RawPeer.create(c);
-    await put(c, node, 'mine', 'a', 1);
-    await peer.push(node, ...junk(30).map((pair) => ({ ...pair, value: part('a') })));
-    for (let i = 0; i < 10; i += 1) await put(c, node, 'mine', `item ${i}`, large);
-    expect(evicted(node)).toBeGreaterThan(7);
-  });
 });

@@ -1,4 +1,15 @@
-import { chmod, lstat, mkdtemp, readdir, readFile, rm, symlink, writeFile } from 'node:fs/promises';
+import {
+  appendFile,
+  chmod,
+  lstat,
+  mkdtemp,
+  open as openFile,
+  readdir,
+  readFile,
+  rm,
+  symlink,
+  writeFile,
+} from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
@@ -83,21 +94,41 @@ describe.skipIf(process.platform === 'win32')("another user's file in a sticky f
     return () => user.mockRestore();
   });
 
-  test('is written in place, whether it grows, shrinks or keeps its size', async () => {
-    const [file, { ino }] = [valuesFile(path), await lstat(path)];
-    await file.read();
-    expect(file.isAtomic).toBe(false);
-    for (const text of ['grüße aus Köln', 'short', 'other']) {
-      await file.write(text);
-      expect([await file.read(), (await lstat(path)).ino]).toEqual([text, ino]);
-    }
+  test('is refused, because no rename can replace it', async () => {
+    await expect(open(path)).rejects.toThrow('mount that folder instead of the file');
   });
+});
 
-  test('keeps what another process has saved since the last read', async () => {
-    const file = valuesFile(path);
-    await file.read();
-    await writeFile(path, 'theirs');
-    await expect(file.write('ours')).rejects.toThrow(SaveConflictError);
-    expect(await file.read()).toBe('theirs');
+test('a write keeps what another process has saved since the last read', async () => {
+  const path = join(folder, 'values');
+  const file = valuesFile(path);
+  await file.read();
+  await writeFile(path, 'theirs');
+  await expect(file.write('ours')).rejects.toThrow(SaveConflictError);
+  expect([await file.read(), await readdir(folder)]).toEqual(['theirs', ['values']]);
+});
+
+test('the bytes of a torn save are kept beside the file', async () => {
+  const path = join(folder, 'values');
+  const kv = await open(path);
+  await kv.values().set('k', 1);
+  await kv.close();
+  const torn = Buffer.from('123\t{"ä').subarray(0, -1);
+  await appendFile(path, torn);
+  for (let start = 0; start < 2; start++) await (await open(path)).close();
+  expect(await readFile(`${path}.torn`)).toEqual(Buffer.concat([torn, Buffer.from('\n')]));
+});
+
+test('writes succeed where a folder cannot be synced', async () => {
+  const handle = await openFile(process.execPath);
+  const prototype = Object.getPrototypeOf(handle);
+  await handle.close();
+  const { sync } = prototype;
+  using _sync = vi.spyOn(prototype, 'sync').mockImplementation(async function () {
+    if ((await this.stat()).isDirectory()) throw Object.assign(new Error(), { code: 'EINVAL' });
+    await sync.call(this);
   });
+  await using kv = await open(join(folder, 'values'));
+  await kv.values().set('k', 1, { durable: true });
+  expect(await readFile(join(folder, 'values'), 'utf8')).toContain('"k"');
 });

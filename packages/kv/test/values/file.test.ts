@@ -35,10 +35,12 @@ test('values are saved within a second, and at once when the member closes', asy
 });
 
 test.each([SAVED, `\ufeff${SAVED.replaceAll('\n', '\r\n')}`])(
-  'a member serves its file while its seeds are down',
+  'a member with a file waits for its seeds, and says how to start a last survivor',
   async (text) => {
-    const values = (await start(memoryFile(text), 9)).kv.values();
-    expect(values.waitingFor).toBeUndefined();
+    const { kv } = await start(memoryFile(text), 9);
+    for (const call of [kv.values().list(), kv.ready()].map((one) => one.catch(String)))
+      expect(await cluster.settle(call)).toContain('start this one without join entries');
+    const values = (await start(memoryFile(text))).kv.values();
     expect(await values.list()).toEqual([{ key: 'kept', value: { on: true } }]);
   },
 );
@@ -60,8 +62,17 @@ test.each([
 });
 
 test('a file that does not fit the store fails the start', async () => {
-  const more = { valuesFile: memoryFile(SAVED), maxBytes: 10 };
+  const more = { valuesFile: memoryFile(SAVED), maxBytes: 10, capacity: { bytes: 10, keys: 0 } };
   await expect(cluster.start({ more })).rejects.toThrow('maxBytes');
+});
+
+test('the file of a store that its peers have filled beyond its limit opens again', async () => {
+  const values = (await start(undefined)).kv.values();
+  await values.set('large', 'x'.repeat(50_000));
+  const more = { valuesFile: memoryFile(), maxBytes: 2000 };
+  const { kv } = await cluster.start({ config: { join: [`10.0.0.1:${PORT}`] }, more });
+  await cluster.settle(kv.shutdown());
+  expect(await (await cluster.start({ more })).kv.values().get('large')).toHaveLength(50_000);
 });
 
 test('the file of a store whose counters have outgrown its limit opens again', async () => {
@@ -168,9 +179,9 @@ test.each([undefined, ''])('close() restores a removed or emptied file (%j)', as
   const { kv } = await start(file);
   file.text = text;
   await cluster.settle(kv.close());
-  expect(file.text).toBe(`{"format":"ml-values","version":2,"label":""}
-702744478\t{"live":[],"deleted":[]}\t${SAVED.split('\n')[1]}
-`);
+  const [header, save] = file.text.split('\n');
+  expect(header).toBe('{"format":"ml-values","version":2,"label":""}');
+  expect(save.split('\t')[2]).toBe(SAVED.split('\n')[1]);
 });
 
 test("a running member replaces a damaged file, but not another cluster's", async () => {

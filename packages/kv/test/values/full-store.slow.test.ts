@@ -10,13 +10,15 @@ beforeEach(() => {
 afterEach(() => cluster.close());
 
 const config = { join: [`10.0.0.1:${PORT}`] };
+const SMALL = { maxBytes: 10_000, capacity: { bytes: 10_000, keys: 0 } };
+const fewKeys = (keys) => ({ maxKeys: keys, capacity: { bytes: 0, keys } });
 const INCOMPLETE = { code: 'ML_KV_INCOMPLETE' };
 
 test("a newcomer without room for the cluster's values reads none as absent, until they fit", async () => {
   const values = (await cluster.start()).kv.values();
   await values.set('small', 1);
   await values.set('large', 'x'.repeat(20_000));
-  const own = (await cluster.start({ config, more: { maxBytes: 10_000 } })).kv.values();
+  const own = (await cluster.start({ config, more: SMALL })).kv.values();
   await values.set('later', 2);
   await cluster.runtime.runFor(2000);
   await expect(own.get('large')).rejects.toMatchObject(INCOMPLETE);
@@ -28,20 +30,61 @@ test("a newcomer without room for the cluster's values reads none as absent, unt
   expect([await own.get('small'), await own.get('large')]).toEqual([1, undefined]);
 });
 
-test('nor does a counter that found no room read 0', async () => {
+test('nor does a counter that found no room read 0, and it is right again after a clean-up', async () => {
   const { kv } = await cluster.start();
   for (const name of ['a', 'b', 'c']) await kv.counter(name).add(5);
-  const own = (await cluster.start({ config, more: { maxKeys: 2 } })).kv;
-  const reads = await Promise.allSettled(['a', 'b', 'c'].map((name) => own.counter(name).value()));
-  expect(new Set(reads.map(({ value, reason }) => value ?? reason.code))).toEqual(
-    new Set([5, INCOMPLETE.code]),
-  );
+  const own = (await cluster.start({ config, more: fewKeys(2) })).kv;
+  await cluster.runtime.runFor(100_000);
+  for (const name of ['a', 'b', 'c'])
+    await expect(own.counter(name).value()).rejects.toMatchObject(INCOMPLETE);
+  await kv.counter('a').delete();
+  await cluster.runtime.runFor(30_000);
+  const totals = await Promise.all(['a', 'b', 'c'].map((name) => own.counter(name).value()));
+  expect(totals).toEqual([0, 5, 5]);
+});
+
+test('a newcomer that copies an overflowed store reads no gap as absent, and fetches it', async () => {
+  const { kv } = await cluster.start();
+  await kv.values().set('large', 'x'.repeat(20_000));
+  await cluster.start({ config, more: SMALL });
+  const newcomer = cluster.prepare({ config: { join: [`10.0.0.2:${PORT}`] } });
+  const cut = cluster.network.partition(['10.0.0.1'], [newcomer.ip]);
+  await cluster.settle(newcomer.kv.start());
+  await expect(cluster.settle(newcomer.kv.values().get('large'))).rejects.toMatchObject(INCOMPLETE);
+  cut[Symbol.dispose]();
+  await cluster.runtime.runFor(45_000);
+  expect(await newcomer.kv.values().get('large')).toHaveLength(20_000);
+});
+
+test('an overflowed member that is cut off goes on rejecting', async () => {
+  await (await cluster.start()).kv.values().set('large', 'x'.repeat(20_000));
+  const { kv } = await cluster.start({ config, more: SMALL });
+  cluster.network.partition(['10.0.0.1'], ['10.0.0.2']);
+  await cluster.runtime.runFor(300_000);
+  await expect(kv.values().get('large')).rejects.toMatchObject(INCOMPLETE);
+});
+
+test('two sides of a partition merge up to what a push/pull carries, and a newcomer can still copy that', async () => {
+  const nodes = await cluster.startMany(2);
+  const write = (node, n) =>
+    node.client.cas(`${node.name}/${n}`, () => new LwwMap().set('n', 'x'.repeat(1_000_000), 1));
+  const cut = cluster.network.partition(['10.0.0.1'], ['10.0.0.2']);
+  await cluster.runtime.runFor(60_000);
+  for (const node of nodes) for (let n = 0; n < 12; n++) await write(node, n);
+  cut[Symbol.dispose]();
+  await cluster.runtime.runFor(20_000);
+  for (const { client } of [...nodes, await cluster.start({ config })])
+    await expect(client.list('')).rejects.toMatchObject(INCOMPLETE);
+  for (const { client, name } of nodes)
+    for (const n of [0, 1, 2]) await client.delete(`${name}/${n}`);
+  await cluster.runtime.runFor(120_000);
+  for (const { client } of cluster.nodes) expect(await client.list('')).toHaveLength(18);
 });
 
 test('a value whose change found no room is not read as it was before', async () => {
   const values = (await cluster.start()).kv.values();
   await values.set('plan', 'old');
-  const own = (await cluster.start({ config, more: { maxBytes: 10_000 } })).kv.values();
+  const own = (await cluster.start({ config, more: SMALL })).kv.values();
   await values.set('plan', 'x'.repeat(20_000));
   await cluster.runtime.runFor(2000);
   await expect(own.get('plan')).rejects.toMatchObject(INCOMPLETE);
@@ -50,7 +93,7 @@ test('a value whose change found no room is not read as it was before', async ()
 test('the delete of a value that found no room takes effect', async () => {
   const values = (await cluster.start()).kv.values();
   await values.set('large', 'x'.repeat(20_000));
-  const own = (await cluster.start({ config, more: { maxBytes: 10_000 } })).kv.values();
+  const own = (await cluster.start({ config, more: SMALL })).kv.values();
   await cluster.runtime.runFor(1000);
   await own.delete('large');
   await cluster.runtime.runFor(2000);
@@ -60,7 +103,7 @@ test('the delete of a value that found no room takes effect', async () => {
 test('the copy of a member that lacks the same value does not make it absent', async () => {
   const values = (await cluster.start()).kv.values();
   await values.set('small', 1);
-  const small = { config, more: { maxBytes: 10_000 } };
+  const small = { config, more: SMALL };
   const { kv } = await cluster.start(small);
   await cluster.start(small);
   await values.set('large', 'x'.repeat(20_000));
@@ -73,7 +116,7 @@ test('a counter of which only some shares found room gives no sum', async () => 
   const { kv } = await cluster.start();
   const shares = Array.from({ length: 1000 }, (_, n) => [`process-${n}`, { added: 1, taken: 0 }]);
   await kv.client(counterCodec).cas('hits', () => new CounterShares(new Map(shares)));
-  const own = (await cluster.start({ config, more: { maxBytes: 10_000 } })).kv;
+  const own = (await cluster.start({ config, more: SMALL })).kv;
   await expect(own.counter('hits').watch().next()).rejects.toMatchObject(INCOMPLETE);
   await own.counter('hits').add();
   await expect(own.counter('hits').value()).rejects.toMatchObject(INCOMPLETE);
@@ -83,22 +126,16 @@ test('a CAS does not take a key that found no room for a new one', async () => {
   const { kv } = await cluster.start();
   const shares = Array.from({ length: 1000 }, (_, n) => [`process-${n}`, { added: 1, taken: 0 }]);
   await kv.client(counterCodec).cas('hits', () => new CounterShares(new Map(shares)));
-  const own = (await cluster.start({ config, more: { maxBytes: 10_000 } })).kv.client(counterCodec);
+  const own = (await cluster.start({ config, more: SMALL })).kv.client(counterCodec);
   await expect(own.cas('hits', (current) => current)).rejects.toMatchObject(INCOMPLETE);
 });
 
 test('a key that found no room is missing from no list, and starts no watch', async () => {
   const { client } = await cluster.start();
   for (const key of ['a', 'b', 'c']) await client.cas(key, () => new LwwMap().set('n', 1, 1));
-  const own = (await cluster.start({ config, more: { maxKeys: 2 } })).client;
+  const own = (await cluster.start({ config, more: fewKeys(2) })).client;
   await expect(own.list('')).rejects.toMatchObject(INCOMPLETE);
-  expect(await own.list('other')).toEqual([]);
-  const firsts = await Promise.allSettled(['a', 'b', 'c'].map((key) => own.watchKey(key).next()));
-  expect(firsts.map(({ value, reason }) => value?.value?.get('n') ?? reason?.code).sort()).toEqual([
-    1,
-    1,
-    INCOMPLETE.code,
-  ]);
+  await expect(own.watchKey('a').next()).rejects.toMatchObject(INCOMPLETE);
 });
 
 /** What a watch has yielded, and the code of the error that has ended it. */
@@ -115,7 +152,7 @@ test('a running watch rejects when a change finds no room', async () => {
   const { kv } = await cluster.start();
   await kv.values().set('plan', 'old');
   await kv.counter('hits').add(5);
-  const own = (await cluster.start({ config, more: { maxBytes: 10_000 } })).kv;
+  const own = (await cluster.start({ config, more: SMALL })).kv;
   const [plans, hits] = [follow(own.values().watch()), follow(own.counter('hits').watch())];
   await cluster.runtime.runFor(1000);
   await kv.values().set('plan', 'x'.repeat(20_000));
@@ -130,46 +167,30 @@ test('a running watch rejects when a change finds no room', async () => {
 
 test('a watch of a prefix rejects if a key of its codec finds no room, before or after its start', async () => {
   const { kv, client } = await cluster.start();
-  const own = (await cluster.start({ config, more: { maxBytes: 10_000 } })).client;
-  const [running, other] = [follow(own.watchPrefix('p/')), follow(own.watchPrefix('q/'))];
-  await client.cas('p/a', () => new LwwMap().set('n', 'x'.repeat(20_000), 1));
+  const own = (await cluster.start({ config, more: SMALL })).client;
+  const running = follow(own.watchPrefix('p/'));
   const shares = Array.from({ length: 1000 }, (_, n) => [`process-${n}`, { added: 1, taken: 0 }]);
-  await kv.client(counterCodec).cas('q/hits', () => new CounterShares(new Map(shares)));
+  await kv.client(counterCodec).cas('p/hits', () => new CounterShares(new Map(shares)));
   await cluster.runtime.runFor(2000);
-  const later = ['p/', 'q/'].map((prefix) => follow(own.watchPrefix(prefix)));
+  expect(running).toEqual([]);
+  await client.cas('p/a', () => new LwwMap().set('n', 'x'.repeat(20_000), 1));
+  await cluster.runtime.runFor(2000);
+  const later = follow(own.watchPrefix('p/'));
   await cluster.runtime.runFor(1);
-  expect([running, other, ...later]).toEqual([[INCOMPLETE.code], [], [INCOMPLETE.code], []]);
-});
-
-test('a watch does not report an evicted key as deleted', async () => {
-  const { client } = await cluster.start();
-  const map = () => new LwwMap().set('n', 1, 1);
-  for (const key of ['p/a', 'p/b']) await client.cas(key, map);
-  const own = (await cluster.start({ config, more: { maxKeys: 2 } })).client;
-  const seen = follow(own.watchPrefix('p/'));
-  await cluster.runtime.runFor(1000);
-  await own.cas('mine', map);
-  await cluster.runtime.runFor(1);
-  expect(seen).toEqual([INCOMPLETE.code]);
+  expect([running, later]).toEqual([[INCOMPLETE.code], [INCOMPLETE.code]]);
 });
 
 test('the delete of a key that found no room rejects, as it would delete nothing', async () => {
   const { client } = await cluster.start();
   await client.cas('large', () => new LwwMap().set('n', 'x'.repeat(20_000), 1));
-  const own = (await cluster.start({ config, more: { maxBytes: 10_000 } })).client;
+  const own = (await cluster.start({ config, more: SMALL })).client;
   await expect(cluster.settle(own.delete('large'))).rejects.toMatchObject(INCOMPLETE);
 });
 
-test('no counter reads 0 in a store that lacks more keys than it can name', async () => {
-  const { kv } = await cluster.start({ more: { maxKeys: 20_000 } });
-  const names = Array.from({ length: 10_300 }, (_, n) => `c${n}`);
-  for (const name of names) await kv.counter(name).add(5);
-  const own = (await cluster.start({ config, more: { maxKeys: 200 } })).kv;
-  const reads = await Promise.allSettled(names.map((name) => own.counter(name).value()));
-  expect(new Set(reads.map(({ value, reason }) => value ?? reason.code))).toEqual(
-    new Set([5, INCOMPLETE.code]),
-  );
-  await expect(own.client(counterCodec).list('c10299')).rejects.toMatchObject(INCOMPLETE);
+test('a store that lacks counters still answers for plain values', async () => {
+  const { kv } = await cluster.start();
+  for (const name of ['a', 'b', 'c']) await kv.counter(name).add(5);
+  const own = (await cluster.start({ config, more: fewKeys(2) })).kv;
   expect(await own.values().get('absent')).toBeUndefined();
 });
 

@@ -39,7 +39,7 @@ test.each([
   const { keys, error } = await fill(a, prefix);
   expect(error).toMatchObject({
     code: 'ML_KV_STORE_FULL',
-    message: expect.stringContaining('replace old'),
+    message: expect.stringContaining('delete unused counters'),
   });
   // A share that exists takes no more room.
   for (const key of keys) await a.kv.counter(key).add();
@@ -58,15 +58,16 @@ test('a counter works beside other data, however often that has changed', async 
 });
 
 test.each([{ maxKeys: 100 }, { maxBytes: 16_000 }])(
-  'when concurrent writers overfill %o, nothing is evicted, and a ring still starts and grows',
+  'when concurrent writers overfill %o, every member has all counters, and a ring still starts and grows',
   async (limits) => {
     const nodes = await start(3, limits, ringLike);
-    for (const node of nodes.slice(1)) await fill(node, node.name);
-    await cluster.runtime.runFor(5000);
+    const filled = [];
+    for (const node of nodes.slice(1)) filled.push(...(await fill(node, node.name)).keys);
+    await cluster.runtime.runFor(65_000);
     for (const node of nodes) await put(cluster, node, 'ring', node.name, 'x'.repeat(200));
     await cluster.runtime.runFor(5000);
     for (const node of nodes) {
-      expect(node.metrics.sum('ml_kv_evicted_keys_total')).toBe(0);
+      for (const key of filled) expect(await node.kv.counter(key).value()).toBe(1);
       for (const { name } of nodes) expect(seen(node, 'ring', name)).toHaveLength(200);
     }
   },
@@ -83,19 +84,16 @@ test('each member warns once when its store is half full', async () => {
   expect(fillRatio(b)).toBeCloseTo(0.6, 1);
 });
 
-test('replacing a counter as the README says keeps its total, and frees its shares', async () => {
-  const nodes = await start(6, {});
-  const [{ kv }, other] = nodes;
-  for (const node of nodes) await node.kv.counter('visits').add(10);
-  await other.kv.counter('visits-2').add();
-  await cluster.runtime.runFor(60_000);
-  const before = fillRatio(other);
-
-  await kv.counter('visits-2').add(await kv.counter('visits').value());
-  await kv.client(counterCodec).delete('visits');
-
-  await cluster.runtime.runFor(90_000);
-  expect(await other.kv.counter('visits-2').value()).toBe(61);
-  expect(other.kv.entry('visits')).toBeUndefined();
-  expect(fillRatio(other)).toBeLessThan(before);
-});
+test.each([{ maxKeys: 50 }, { maxBytes: 4000 }])(
+  'a delete in a store that is full by %o makes room for another counter, any number of times',
+  async (limits) => {
+    const [node] = await start(1, limits);
+    const { keys } = await fill(node, 'old-');
+    for (const key of keys.splice(0, 2)) await node.kv.counter(key).delete();
+    for (let n = 0; n < 300; n++) {
+      await node.kv.counter(`n${n}`).add();
+      await node.kv.counter(`n${n}`).delete();
+    }
+    expect(await node.kv.counter(keys[0]).value()).toBe(1);
+  },
+);
