@@ -74,7 +74,10 @@ export class MapValueError extends MlError<'ML_CLUSTER_MAP_VALUE'> {
   }
 }
 
-/** A write would exceed a limit of a map, or the memory budget; the message names it. Nothing was written, and nothing stored is lost. */
+/**
+ * A write would exceed a limit of a map, or the memory budget; the message names it. Nothing stored is lost. Nothing was
+ * written, unless the write has `waitForReplicas` and it is another member that has no memory.
+ */
 export class MapLimitError extends MlError<'ML_CLUSTER_MAP_LIMIT'> {
   constructor(message: string) {
     super('ML_CLUSTER_MAP_LIMIT', message);

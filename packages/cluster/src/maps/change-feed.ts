@@ -23,6 +23,12 @@ export class ChangeFeed {
     }
   }
 
+  /** Tells all readers that this member has had no memory for a change. */
+  publishGap(): void {
+    for (const readers of this.#readers.values())
+      for (const reader of readers) reader.push({ type: 'dropped', count: 1 });
+  }
+
   /** With a capacity of 1 the reader learns only that something has changed, and is not told of what it missed. */
   read<T>(
     map: string,

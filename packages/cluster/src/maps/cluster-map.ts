@@ -45,6 +45,7 @@ export interface ClusterMap<T> {
    * @throws {MapValueError} when it does not fit the schema, or cannot be written as JSON
    * @throws {MapLimitError} when the item or the map would be too large, or the memory budget is used up
    * @throws {TimeoutError} when `waitForReplicas` is set and a member has not acknowledged in time
+   * @throws {MapLimitError} also when `waitForReplicas` is set and a member has no memory for the write, which then stands
    */
   set(key: string, value: T, options?: MapSetOptions): Promise<void>;
   /**

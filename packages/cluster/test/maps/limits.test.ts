@@ -127,7 +127,7 @@ test('a serving member that runs out of memory for a write is not ready until it
   ]);
 });
 
-test('a serving member that has had no memory for a write reads neither the old value nor none', async () => {
+test('a serving member that has had no memory for a write does not acknowledge it, and reads neither the old value nor none', async () => {
   const world = new World();
   const [large] = await world.start(['large']);
   const [small] = await world.start(['small'], { memory: { maxBytes: 10_000 } });
@@ -135,8 +135,14 @@ test('a serving member that has had no memory for a write reads neither the old 
   const sessions = sessionStore(small.cluster);
   const session = () => promisify(sessions.get.bind(sessions))('id');
   await map.set('plan', 'old');
-  for (const key of ['a', 'b', 'plan'])
-    await world.runtime.settle(map.set(key, 'x'.repeat(8000), { waitForReplicas: true }));
+  const [watch, changes] = [own.watch(), own.changes()];
+  await world.runtime.settle(watch.next());
+  const write = (key) => map.set(key, 'x'.repeat(8000), { waitForReplicas: true });
+  await world.runtime.settle(write('a'));
+  for (const key of ['b', 'plan'])
+    await expect(world.runtime.settle(write(key))).rejects.toThrow('had no memory for it');
+  await expect(world.runtime.settle(watch.next())).rejects.toThrow('do not fit memory.maxBytes');
+  for await (const { type } of changes) if (type === 'dropped') break;
   await world.runtime.runFor(10_000);
   for (const read of [() => own.get('plan'), () => own.has('b'), () => own.entries(), session])
     await expect(world.runtime.settle(read())).rejects.toThrow('do not fit memory.maxBytes');

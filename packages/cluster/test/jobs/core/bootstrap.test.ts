@@ -71,6 +71,17 @@ describe('after a lost majority', () => {
     expect(a.has('founded')).toBe(false);
   });
 
+  test('with `voters`, replacements found no group while a majority is silent, until it is forgotten', () => {
+    const a = survivor('ade', { voters: 3 });
+    a.see('de');
+    a.seekers = 'de';
+    a.wait(120_000);
+    expect(a.has('founded')).toBe(false);
+    for (const name of 'bc') a.step({ type: 'forget', name });
+    a.wait(10_000);
+    expect(a.has('founded')).toBe(true);
+  });
+
   test('a new group starts nothing until its members outnumber the outsiders', () => {
     const a = survivor('abc');
     a.see('b');
