@@ -10,7 +10,7 @@ const MAX_BYTES = 16 * 1024;
 const MAX_RECENT = 32;
 
 /**
- * Sends this member's changes of a ring straight to each peer. A broadcast would end at the members that lack the ring's codec,
+ * Sends this member's changes straight to each peer. A broadcast would end at the members that lack the codec,
  * and reach each of the others about eight times. K-83
  */
 export class Announcer {
@@ -34,7 +34,7 @@ export class Announcer {
     return true;
   }
 
-  /** Repeats the recent changes for a member that has just joined, because its copy of the ring may predate them. */
+  /** Repeats the recent changes for a member that has just joined, because its copy may predate them. */
   repeatFor(member: Member): void {
     this.#expire();
     for (const { message } of this.#recent) this.#channel.send(member, message);

@@ -1,0 +1,47 @@
+import { createMemberlist, gossipPresets } from '@ml/gossip';
+import { expect, test } from 'vitest';
+import { PORT, put, seen, TestCluster } from '../support/cluster.ts';
+
+/** Three stores among 30 members that gossip as Go members do, and drop all values. */
+async function storesAmongGo() {
+  const cluster = new TestCluster();
+  for (let at = 1; at <= 30; at++) {
+    const member = await createMemberlist({
+      name: `go-${at}`,
+      config: gossipPresets.dskit,
+      runtime: cluster.runtime.node(`go-${at}`),
+      transport: cluster.network.transport({ host: `10.1.0.${at}`, port: PORT }),
+    });
+    await cluster.settle(member.join([`10.1.0.1:${PORT}`]));
+  }
+  const stores = await cluster.startMany(3, { config: { join: ['10.1.0.1'] } });
+  await cluster.runtime.runFor(20_000);
+  const plans = () => Promise.all(stores.map(({ kv }) => kv.values().get('plan')));
+  return { cluster, stores, plans };
+}
+
+test('among Go members, each write reaches all stores within a second', async () => {
+  const { cluster, stores, plans } = await storesAmongGo();
+  const [writer] = stores;
+  for (let round = 1; round <= 5; round++) {
+    await writer.kv.values().set('plan', round);
+    await writer.kv.counter('visits').add(1);
+    await put(cluster, writer, 'limits', 'rate', round);
+    await cluster.runtime.runFor(1000);
+    const visits = await Promise.all(stores.map(({ kv }) => kv.counter('visits').value()));
+    const rates = stores.map((store) => seen(store, 'limits', 'rate'));
+    expect([await plans(), visits, rates].flat()).toEqual(Array(9).fill(round));
+  }
+});
+
+test('among Go members, a store that has missed a write has it after one push/pull interval', async () => {
+  const { cluster, stores, plans } = await storesAmongGo();
+  for (let round = 1; round <= 3; round++) {
+    const cut = cluster.network.partition([stores[0].ip, stores[1].ip], [stores[2].ip]);
+    await stores[0].kv.values().set('plan', round);
+    await cluster.runtime.runFor(15_000);
+    cut[Symbol.dispose]();
+    await cluster.runtime.runFor(31_000);
+    expect(await plans()).toEqual([round, round, round]);
+  }
+});
