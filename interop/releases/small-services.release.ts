@@ -47,20 +47,23 @@ test('the log misses no line', async () => {
 test('the registry loses no entry and no token, and accepts no revoked one', async () => {
   const { sim, call } = await started(await released('registry'));
   const faults = [];
+  let checks = 0;
   const traffic = sim.every('2s', async () => {
     const [kept, revoked] = [`kept-${sim.now}`, `revoked-${sim.now}`];
     await Promise.all([call('issue', kept, 'ann'), call('issue', revoked, 'bob')]);
     await call('revoke', revoked);
     await sim.advance('1s');
-    for (const replica of sim.replicas.filter(({ state }) => state === 'ready')) {
+    for (const replica of sim.replicas.filter(({ state }) => state === 'running')) {
       const users = [await replica.call('userOf', kept), await replica.call('userOf', revoked)];
       const { length } = await replica.call('lookUp', 'api');
+      checks += 1;
       if (users.join() !== 'ann,' || length < 3) faults.push({ at: sim.now, users, length });
     }
   });
   await afterStep('Hand-made expiry', migrate)(sim, 'registry');
   await traffic.stop();
   expect(faults).toEqual([]);
+  expect(checks).toBeGreaterThan(150);
 });
 
 test('the usage counters lose and repeat no unit', async () => {
