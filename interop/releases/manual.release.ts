@@ -12,19 +12,13 @@ import { afterAll, expect, test } from 'vitest';
 import { codeBlocks, isTriedAsPublished } from '../../tools/code-blocks.ts';
 import { REPOSITORY_DIR } from '../harness/paths.ts';
 import { builtRelease, PREVIOUS_RELEASE } from '../harness/releases.ts';
-import { afterStep } from './upgrade-steps.ts';
 import { linkDependencies } from './upgraded-project.ts';
 
 /** A program that handles a signal gets it after this time, and has to end well. */
 const SERVICE_MS = 20_000;
 
 /** The programs that need a listed step: the error that they get, and the edit. */
-const BREAKS: Record<string, { error: string; edit: [from: string, to: string] }> = {
-  'packages/ring/README.md:205': afterStep('Quorum reads', {
-    error: 'set config.unregisterOnShutdown to false',
-    edit: ['zoneAwarenessEnabled: true', 'zoneAwarenessEnabled: true, unregisterOnShutdown: false'],
-  }),
-};
+const BREAKS: Record<string, { error: string; edit: [from: string, to: string] }> = {};
 
 /** Imports a package from npm that no workspace has. `release:try` installs that, and runs today's copy. */
 const NEEDS_NPM = 'docs/guides/assemble.md:182';
@@ -97,8 +91,3 @@ test.for(['every.mjs', 'node-cron.mjs', 'service.mjs', 'router.mts', 'socket-io.
     expect(sim.record().lives.filter(({ end = '' }) => /uncaught|exit 1$/.test(end))).toEqual([]);
   },
 );
-
-test('a service without a secret is told what to write', async () => {
-  const code = afterStep('Open members', 'OpenMemberError');
-  await expect(simulate({ program: join(project, 'nest.mts') })).rejects.toThrow(code);
-});

@@ -1,9 +1,16 @@
-import { hashKey, type InstanceDesc, type Ring, Write } from '@ml/ring';
+import { hashKey, type InstanceDesc, Reporting, type Ring, Write } from '@ml/ring';
 import fastify, { type FastifyInstance } from 'fastify';
 import { CounterStore, type Counts } from './counter-store.ts';
 
 interface Key {
   readonly key: string;
+}
+
+interface Identity {
+  /** The instance's id in the ring. */
+  readonly id: string;
+  /** Differs after a restart, which must not count in the slot of the previous process. */
+  readonly process: string;
 }
 
 /** Marks a request that another process has passed on. It is not passed on again. */
@@ -15,7 +22,7 @@ const ANSWER_LIMIT_MS = 5000;
  * The HTTP server of one process. Any process can be asked: it finds the owner of the counter in the ring and passes the
  * request on. The owner counts, and sends the result to the other replicas before it answers.
  */
-export function createApp(self: string, ring: Ring): FastifyInstance {
+export function createApp({ id: self, process }: Identity, ring: Ring): FastifyInstance {
   const counters = new CounterStore();
   const app = fastify();
 
@@ -30,24 +37,16 @@ export function createApp(self: string, ring: Ring): FastifyInstance {
     return reply.code(503).send({ error: `no replica of ${key} answers` });
   });
 
-  app.get<{ Params: Key }>('/counters/:key', async (request, reply) => {
+  app.get<{ Params: Key }>('/counters/:key', async (request) => {
     const { key } = request.params;
-    if (request.headers[FORWARDED] !== undefined) return { key, total: counters.total(key) };
-    const answers = await Promise.all(
-      replicas(key).map((replica) =>
-        replica.id === self
-          ? { total: counters.total(key) }
-          : ask(replica, `/counters/${key}`, 'GET'),
-      ),
-    );
-    const totals = answers.flatMap((answer) => (answer === undefined ? [] : [answer.total]));
-    if (totals.length === 0) return reply.code(503).send({ error: `no replica of ${key} answers` });
-    return { key, total: Math.max(...totals) };
+    return { key, total: await totalOf(key) };
   });
+
+  app.get<{ Params: Key }>('/replicas/:key', async ({ params }) => counters.countsOf(params.key));
 
   app.put<{ Params: Key; Body: Counts }>('/replicas/:key', async (request) => {
     counters.merge(request.params.key, request.body);
-    return { total: counters.total(request.params.key) };
+    return {};
   });
 
   function replicas(key: string): readonly InstanceDesc[] {
@@ -55,10 +54,18 @@ export function createApp(self: string, ring: Ring): FastifyInstance {
   }
 
   async function count(key: string): Promise<{ owner: string; total: number }> {
-    const counts = counters.increment(key, self);
+    const counts = counters.increment(key, process);
     const others = replicas(key).filter(({ id }) => id !== self);
     await Promise.all(others.map((other) => ask(other, `/replicas/${key}`, 'PUT', counts)));
-    return { owner: self, total: counters.total(key) };
+    return { owner: self, total: await totalOf(key) };
+  }
+
+  /** Asks all instances, because the ring moves no data: after a scale-up, earlier replicas have counts too. */
+  async function totalOf(key: string): Promise<number> {
+    const others = ring.getAllHealthy(Reporting).instances.filter(({ id }) => id !== self);
+    const answers = await Promise.all(others.map((other) => ask(other, `/replicas/${key}`, 'GET')));
+    for (const counts of answers) counters.merge(key, counts ?? {});
+    return counters.total(key);
   }
 
   async function ask(
@@ -66,7 +73,7 @@ export function createApp(self: string, ring: Ring): FastifyInstance {
     path: string,
     method: string,
     body?: Counts,
-  ): Promise<{ readonly total: number } | undefined> {
+  ): Promise<Counts | undefined> {
     try {
       const answer = await fetch(`http://${addr}${path}`, {
         method,

@@ -15,6 +15,10 @@ export class CounterStore {
     return Object.fromEntries(slots);
   }
 
+  countsOf(key: string): Counts {
+    return Object.fromEntries(this.#counters.get(key) ?? []);
+  }
+
   /** Adds what another replica knows. */
   merge(key: string, counts: Counts): void {
     const slots = this.#slots(key);

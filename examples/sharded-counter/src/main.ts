@@ -28,7 +28,7 @@ const counters = await joinRing({
   instance: { addr: `${host}:${values.http}` },
   config: { heartbeatPeriodMs: 1000, heartbeatTimeoutMs: 5000 },
 });
-const app = createApp(values.name, counters.ring);
+const app = createApp({ id: values.name, process: cluster.kv.name }, counters.ring);
 await app.listen({ host, port: Number(values.http) });
 await cluster.ready();
 await counters.ready();

@@ -92,6 +92,7 @@ describe('a counter', () => {
     expect(await a('DELETE', '/counters/usage/acme')).toEqual({ key: 'usage/acme', total: 5 });
     await cluster.runtime.runFor(1000);
     expect(await b('GET', '/counters')).toEqual([]);
+    expect(await b('POST', '/counters/usage/acme', '1')).toEqual({ key: 'usage/acme', total: 1 });
   });
 
   test.each([undefined, '1.5', '"1"', '{"amount":1}', '9007199254740992'])(

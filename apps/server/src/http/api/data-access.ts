@@ -17,7 +17,11 @@ const REFUSALS: Readonly<Record<string, readonly [status: number, title: string,
   ML_KV_EPHEMERAL_OVERFLOW: [507, 'This node lacks values', 'Ask again when they have expired.'],
   ML_KV_CODEC_MISMATCH: [409, 'The key is taken', 'Choose another key.'],
   ML_KV_OPTIONS: [400, 'The write cannot be durable', 'Start the node with -values.file-path.'],
-  ML_KV_VALUES_FILE: [507, 'The write is not on disk', 'Repair the disk, and send it again.'],
+  ML_KV_VALUES_FILE: [
+    507,
+    'The write is not on disk',
+    'Repair the disk. Send a value again, but not an addition, which has counted.',
+  ],
   ML_KV_KEY_DELETED: [409, 'The key was just deleted', 'Try again then.'],
 };
 

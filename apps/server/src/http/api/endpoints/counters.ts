@@ -6,11 +6,19 @@ import {
   counterSchema,
   countersSchema,
 } from '../../../contract/schema/values.ts';
-import { prefixQuery, problem, refuse, refuseUnlessWritable, storeOf } from '../data-access.ts';
+import {
+  isDurable,
+  prefixQuery,
+  problem,
+  refuse,
+  refuseUnlessWritable,
+  storeOf,
+  writeQuery,
+} from '../data-access.ts';
 import { type Endpoint, endpoint } from '../endpoint.ts';
 import { keyOf, parseValue } from '../value-input.ts';
 
-/** The prefix of the keys under which the store keeps its plain and ephemeral values. */
+/** The prefix of the keys under which the store keeps its own data, such as the plain values. */
 const OWN_KEYS = 'ml/';
 
 const ofKey = { path: '/counters/{key}', query: z.object({}), answer: counterSchema };
@@ -44,11 +52,12 @@ const get = endpoint({
 const add = endpoint({
   ...ofKey,
   method: 'POST',
+  query: writeQuery,
   summary: 'Adds an integer to a counter, and returns its total at this node. A retry adds again',
   body: amountSchema,
   hasRawBody: true,
   parseBody: parseValue,
-  run: async ({ context, request, rest, body: amount }) => {
+  run: async ({ context, request, rest, body: amount, query }) => {
     const key = keyOf(request, rest);
     refuseUnlessWritable(context);
     const kv = storeOf(context);
@@ -57,7 +66,10 @@ const add = endpoint({
       const detail = `${JSON.stringify(key)} is the key of a JSON value, or of the store itself.`;
       throw problem(409, 'The key is taken', detail, 'Choose another key.');
     }
-    await kv.counter(key).add(amount).catch(refuse);
+    await kv
+      .counter(key)
+      .add(amount, { durable: isDurable(context, query) })
+      .catch(refuse);
     return await totalOf(kv, key);
   },
 });
@@ -65,14 +77,18 @@ const add = endpoint({
 const deletion = endpoint({
   ...ofKey,
   method: 'DELETE',
+  query: writeQuery,
   summary: 'Deletes a counter for all members, and returns its last total',
   hasRawBody: true,
-  run: async ({ context, request, rest }) => {
+  run: async ({ context, request, rest, query }) => {
     const key = keyOf(request, rest);
     refuseUnlessWritable(context);
     const kv = storeOf(context);
     const last = await totalOf(kv, key);
-    await kv.client(counterCodec).delete(key).catch(refuse);
+    await kv
+      .counter(key)
+      .delete({ durable: isDurable(context, query) })
+      .catch(refuse);
     return last;
   },
 });
