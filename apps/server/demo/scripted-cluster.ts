@@ -16,6 +16,8 @@ import { eventsOf, type Faults, type Scenario } from './script.ts';
 /** When the script ends. The same in every run, so that pictures differ only where the console does. */
 const END_UNIX_MS = Date.UTC(2026, 11, 17, 6, 42, 20);
 const STEP_MS = 1000;
+/** A member without seeds takes writes after three seconds. */
+const START_STEPS = 4;
 const HEARTBEAT_STEPS = 5;
 const TOKENS = 128;
 const INGESTERS = 'collectors/ring';
@@ -85,8 +87,8 @@ export class ScriptedCluster implements Faults {
       scenario === 'alone' ? [] : cluster.#populate(size, scenario === 'no-keys' ? 0 : TOKENS);
     const events = eventsOf(scenario, zones).filter(([agoMs]) => agoMs < uptimeMs);
     const due = groupBy(events, ([agoMs]) => `${Math.ceil(agoMs / STEP_MS)}`);
-    await cluster.runtime.runFor(STEP_MS);
-    for (let left = uptimeMs / STEP_MS - 1; left > 0; left--) {
+    await cluster.runtime.runFor(START_STEPS * STEP_MS);
+    for (let left = uptimeMs / STEP_MS - START_STEPS; left > 0; left--) {
       for (const [, run] of due.get(`${left}`) ?? []) run(cluster);
       await cluster.step();
     }
