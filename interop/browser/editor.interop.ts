@@ -157,7 +157,7 @@ test('a save that loses against one at another server is reported, in any view',
 test('Enter in the token field completes a Delete, with a token in Cyrillic, and a read-only port offers none', async () => {
   const folder = scratchFolder();
   const file = join(folder, 'token');
-  writeFileSync(file, TOKEN);
+  writeFileSync(file, 'before-the-rotation');
   const admin = `127.0.0.1:${await freePort()}`;
   const flags = { 'server.admin-token-file': file, 'server.admin-listen-address': admin };
   await using node = await TsNode.start({
@@ -166,12 +166,19 @@ test('Enter in the token field completes a Delete, with a token in Cyrillic, and
     flags: { ...flagsOf(folder), ...flags },
   });
   await put(a, 'doomed', '1');
-  const page = await open(node, 'doomed');
+  const { page } = await browser.open();
+  const unlock = async (url: string): Promise<void> => {
+    await page.goto(`${url}/ui/values?k=doomed`);
+    await type(page.getByLabel('its token'), 'before-the-rotation\n');
+    await editor(page).waitFor();
+  };
+  await unlock(node.http.url);
   await page.getByText(`Read-only. Change values at http://${admin}`).waitFor();
   expect(await page.locator('main button').count()).toBe(0);
 
-  await page.goto(`http://${admin}/ui/values?k=doomed`);
+  await unlock(`http://${admin}`);
   await choose(button(page, 'Delete'));
+  writeFileSync(file, TOKEN);
   await choose(button(page, 'Delete on all nodes'));
   await page.getByLabel('its token').waitFor();
   await page.keyboard.type('не тот\n');

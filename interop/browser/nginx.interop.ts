@@ -73,7 +73,7 @@ test("through the guide's nginx, both streams are live, changes take the token, 
   await type(page.getByLabel('Value, as JSON'), 'true');
   await choose(button(page, 'Save'));
   await expect
-    .poll(() => node.http.get('/api/v1/kv'), SOON)
+    .poll(async () => (await fetch(`${node.http.url}/api/v1/kv`, { headers })).json(), SOON)
     .toContainEqual({ key: KEY, value: true });
 
   await using other = await TsNode.start({

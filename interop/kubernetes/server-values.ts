@@ -76,7 +76,7 @@ async function restore(cluster: ServerCluster): Promise<void> {
   await namespace.kubectl('patch cronjob/ml-server-backup --patch', '{"spec":{"suspend":true}}');
   await namespace.kubectl('create job backup-now --from cronjob/ml-server-backup');
   await completes('backup-now');
-  await namespace.kubectl('delete job backup-now --cascade foreground');
+  await namespace.kubectl('delete job backup-now --cascade=foreground');
 
   await namespace.kubectl(`scale ${SET} --replicas 0`);
   await namespace.settled(0);
@@ -91,6 +91,6 @@ async function restore(cluster: ServerCluster): Promise<void> {
 
   await namespace.kubectl('create --filename deploy/kubernetes/restore.yaml');
   await completes('ml-server-restore');
-  await namespace.kubectl('delete job ml-server-restore --cascade foreground');
+  await namespace.kubectl('delete job ml-server-restore --cascade=foreground');
   await cluster.assertNothingLost('a restore');
 }
