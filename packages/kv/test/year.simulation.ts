@@ -5,7 +5,9 @@ const COUNTERS = Array.from({ length: 100 }, (_, n) => `usage/tenant-${n}`);
 const DELETES_A_DAY = 1000;
 const DAY_MS = 86_400_000;
 
-test('after a year of daily deploys, every value and total is right, and the store has not doubled', async () => {
+test('after a year of daily deploys, every value and total is right, and the store has not doubled', async ({
+  annotate,
+}) => {
   const cluster = new TestCluster();
   const replicas = [];
   let [day, added, afterMonth] = [0, 0, 0];
@@ -54,6 +56,7 @@ test('after a year of daily deploys, every value and total is right, and the sto
     expect(await kv.values().list()).toEqual(lastWeek);
     for (const key of COUNTERS) expect(await kv.counter(key).value()).toBe(added);
   }
+  await annotate(`${afterMonth} bytes after a month, and ${bytes()} after a year`);
   expect(bytes()).toBeLessThan(2 * afterMonth);
   await cluster.close();
-});
+}, 3_600_000);
