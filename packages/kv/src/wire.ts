@@ -7,4 +7,4 @@ export {
 } from './codecs/key-value-pair.ts';
 export type { TaskReport } from './tasks/report-messages.ts';
 export { isValuesFile } from './values/file-format.ts';
-export { decodeValuesFile, planValuesImport } from './values/import.ts';
+export { decodeBackup, decodeValuesFile, planValuesImport } from './values/import.ts';

@@ -126,8 +126,16 @@ describe('the guards of plain values', () => {
     ['DELETE', '/ephemeral/k'],
     ['POST', '/counters/k', '1'],
     ['DELETE', '/counters/k'],
+    ['POST', '/counter-backups', '[]'],
   ];
-  const READS = ['/ephemeral', '/ephemeral/k', '/ephemeral-events', '/counters', '/counters/k'];
+  const READS = [
+    '/ephemeral',
+    '/ephemeral/k',
+    '/ephemeral-events',
+    '/counters',
+    '/counters/k',
+    '/counter-backups',
+  ];
   const ALL = [...WRITES, ...READS.map((path) => ['GET', path])];
   const statusesOf = async (send, requests) =>
     new Set(await Promise.all(requests.map((request) => send(...request))));

@@ -1,4 +1,5 @@
 import { utf8Length } from '@ml/wire/internal';
+import { backupOf, type CounterBackup } from '../codecs/counter.ts';
 import { parseValuesFile } from './file-format.ts';
 import { checkRoom, checkValueKey, jsonOfValue } from './limits.ts';
 
@@ -13,6 +14,22 @@ export function decodeValuesFile(
   label?: string,
 ): ReadonlyMap<string, unknown> {
   return new Map(parseValuesFile(text, { path, label }).values.entries());
+}
+
+/** As {@link decodeValuesFile}, with the counters: the total of each, and what each process has added and subtracted. @throws {ValuesFileError} */
+export function decodeBackup(
+  text: string,
+  path: string,
+): {
+  readonly values: ReadonlyMap<string, unknown>;
+  readonly counters: ReadonlyMap<string, CounterBackup>;
+} {
+  const { values, counters } = parseValuesFile(text, { path });
+  const live = [...counters].filter(([, { size }]) => size > 0);
+  return {
+    values: new Map(values.entries()),
+    counters: new Map(live.map(([key, counter]) => [key, backupOf(counter)])),
+  };
 }
 
 /**

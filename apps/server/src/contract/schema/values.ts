@@ -72,3 +72,20 @@ export const counterSchema = z
 export type CounterTotal = Described<typeof counterSchema>;
 
 export const countersSchema = z.array(counterSchema).describe('By key.').meta({ id: 'Counters' });
+
+const amountsSchema = z.array(z.int().nonnegative()).length(2);
+
+export const counterBackupSchema = z
+  .strictObject({
+    key: z.string().min(1),
+    total: z.int(),
+    shares: z
+      .record(z.string(), amountsSchema)
+      .describe(
+        'What each process has added and subtracted. With these, an old values file that returns after a restore does not count twice.',
+      ),
+  })
+  .meta({ id: 'CounterBackup' });
+export type CounterBackup = Described<typeof counterBackupSchema>;
+
+export const counterBackupsSchema = z.array(counterBackupSchema).meta({ id: 'CounterBackups' });

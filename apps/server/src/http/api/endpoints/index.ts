@@ -1,4 +1,5 @@
 import type { Endpoint } from '../endpoint.ts';
+import { counterBackupEndpoints } from './counter-backups.ts';
 import { counterEndpoints } from './counters.ts';
 import { ephemeralEndpoints } from './ephemeral.ts';
 import { historyEndpoints } from './history.ts';
@@ -18,4 +19,5 @@ export const endpoints: readonly Endpoint[] = [
   ...valueEndpoints,
   ...ephemeralEndpoints,
   ...counterEndpoints,
+  ...counterBackupEndpoints,
 ];
