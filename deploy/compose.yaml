@@ -4,8 +4,7 @@
 #   docker compose exec ml-server-0 ml-server kv put flags/dark-mode true
 name: ml-server
 
-x-server: &server
-  # Build it first, as the first lines of the Dockerfile say.
+x-server: &server # Build it first, as the first lines of the Dockerfile say.
   image: ml-server:0.11.0
   command:
     - -memberlist.join=ml-server-0:7946,ml-server-1:7946,ml-server-2:7946
@@ -21,7 +20,13 @@ x-server: &server
   # Draining requests and leaving take up to 35 s; the default is 10 s.
   stop_grace_period: 60s
   healthcheck:
-    test: [CMD, node, -e, "fetch('http://127.0.0.1:4040/ready').then(({ ok }) => process.exit(ok ? 0 : 1))"]
+    test:
+      [
+        CMD,
+        node,
+        -e,
+        "fetch('http://127.0.0.1:4040/ready').then(({ ok }) => process.exit(ok ? 0 : 1))",
+      ]
     interval: 5s
     start_period: 60s
 

@@ -11,7 +11,8 @@ spec:
     - port: http
       interval: 15s
       relabelings:
-        - sourceLabels: [__meta_kubernetes_namespace, __meta_kubernetes_pod_label_app_kubernetes_io_name]
+        - sourceLabels:
+            [__meta_kubernetes_namespace, __meta_kubernetes_pod_label_app_kubernetes_io_name]
           regex: (.+);ml-(.+)
           replacement: ml-server-$1-$2
           targetLabel: job

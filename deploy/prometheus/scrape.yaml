@@ -12,7 +12,8 @@ scrape_configs:
       - source_labels: [__meta_kubernetes_pod_container_port_name]
         regex: http
         action: keep
-      - source_labels: [__meta_kubernetes_namespace, __meta_kubernetes_pod_label_app_kubernetes_io_name]
+      - source_labels:
+          [__meta_kubernetes_namespace, __meta_kubernetes_pod_label_app_kubernetes_io_name]
         regex: (.+);ml-(.+)
         replacement: ml-server-$1-$2
         target_label: job

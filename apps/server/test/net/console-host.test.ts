@@ -10,10 +10,11 @@ const VALUES = [
   '/api/v1/kv/plans',
   '/api/v1/%6bv/plans',
   '/api/v1/kv-events',
+  '/api/v1/store',
   '/api/v1/store/ml/values',
   '/memberlist?downloadKey=ml/values',
 ];
-const OTHERS = ['/ready', '/metrics', '/api/v1/cluster', '/api/v1/store'];
+const OTHERS = ['/ready', '/metrics', '/api/v1/cluster'];
 
 test.each([
   ['a console under a foreign name', 'other.example', [], true, VALUES],
