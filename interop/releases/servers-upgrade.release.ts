@@ -1,4 +1,3 @@
-import { renameSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 
@@ -8,7 +7,6 @@ import { builtRelease, PREVIOUS_RELEASE } from '../harness/releases.ts';
 import { scratchFolder } from '../harness/scratch.ts';
 import { TsNode } from '../harness/ts-node.ts';
 import { mainOf } from './programs.ts';
-import { afterStep } from './upgrade-steps.ts';
 import { WritingClient } from './writing-client.ts';
 
 const MEMBERS = [0, 1, 2];
@@ -36,12 +34,7 @@ test('three servers keep each write through an upgrade and a rollback, also in t
   const client = new WritingClient(nodes);
   await client.during(async () => {
     for (const at of MEMBERS) await client.replace(at, () => start(at, REPOSITORY_DIR));
-    for (const at of MEMBERS) {
-      await client.replace(at, () => {
-        afterStep('Rollback of a values file', renameSync)(fileOf(at), `${fileOf(at)}.new`);
-        return start(at, release);
-      });
-    }
+    for (const at of MEMBERS) await client.replace(at, () => start(at, release));
   });
   expect(client.written.length).toBeGreaterThan(50);
   for (const { http } of nodes)

@@ -1,29 +1,26 @@
-import { appendFileSync, readFileSync, renameSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { joinKv } from '@ml/kv/node';
 import { expect, test } from 'vitest';
 
-import { freePort } from '../harness/ports.ts';
-import { builtRelease, PREVIOUS_RELEASE } from '../harness/releases.ts';
+import { builtRelease, PREVIOUS_RELEASE, releasesSince } from '../harness/releases.ts';
 import { runCommand } from '../harness/run-command.ts';
 import { scratchFolder } from '../harness/scratch.ts';
-import { afterStep } from './upgrade-steps.ts';
 
 const FIRST_WITH_VALUES_FILE = '2cd70f14';
-const LIST = 'console.log(JSON.stringify(await values.list()))';
 
-async function onRelease(commit: string, folder: string, code: string, seeds: string[] = []) {
-  const options = { host: '127.0.0.1', port: 0, log: false, valuesFile: 'values', join: seeds };
+async function onRelease(commit: string, folder: string, code: string) {
+  const options = { host: '127.0.0.1', port: 0, log: false, valuesFile: 'values' };
   const program = `import { joinKv } from ${JSON.stringify(join(await builtRelease(commit), 'packages/kv/dist/node.js'))};
     const kv = await joinKv(${JSON.stringify(options)});
     const values = kv.values(); ${code}; await kv.close();`;
   return await runCommand([process.execPath, '--input-type=module', '-e', program], folder);
 }
 
-const open = (folder: string, port = 0) =>
-  joinKv({ host: '127.0.0.1', port, log: false, valuesFile: join(folder, 'values') });
+const open = (folder: string) =>
+  joinKv({ host: '127.0.0.1', port: 0, log: false, valuesFile: join(folder, 'values') });
 
-test.each([FIRST_WITH_VALUES_FILE, PREVIOUS_RELEASE])(
+test.each(releasesSince(FIRST_WITH_VALUES_FILE))(
   'a values file of %s opens with its tombstones',
   async (commit) => {
     const folder = scratchFolder();
@@ -38,24 +35,30 @@ test.each([FIRST_WITH_VALUES_FILE, PREVIOUS_RELEASE])(
   },
 );
 
-test('the previous release calls our file newer, also after a crash, and gets the values from a peer', async () => {
+test('the counters and resets in a file of the previous release open', async () => {
   const folder = scratchFolder();
-  const path = join(folder, 'values');
-  {
-    await using kv = await open(folder);
-    for (const value of [1, 2]) await kv.values().set('key', value, { durable: true });
-  }
-  appendFileSync(path, '123\t{"li');
-  const saved = readFileSync(path, 'utf8');
-  await expect(onRelease(PREVIOUS_RELEASE, folder, LIST)).rejects.toThrow(
-    /has version 2.*Use the release that wrote it/,
-  );
-  expect(readFileSync(path, 'utf8')).toBe(saved);
+  const writes = `await kv.counter('kept').add(3); await kv.counter('gone').add(5);
+    await kv.client({ id: 'counter' }).delete('gone')`;
+  await onRelease(PREVIOUS_RELEASE, folder, writes);
+  await using kv = await open(folder);
+  expect([await kv.counter('kept').value(), await kv.counter('gone').value()]).toEqual([3, 0]);
+});
 
-  const peerFolder = scratchFolder();
-  afterStep('Rollback of a values file', renameSync)(path, join(peerFolder, 'values'));
-  const port = await freePort();
-  await using _peer = await open(peerFolder, port);
-  const listed = await onRelease(PREVIOUS_RELEASE, folder, LIST, [`127.0.0.1:${port}`]);
-  expect(JSON.parse(listed)).toEqual([{ key: 'key', value: 2 }]);
+test('the previous release opens our file whole, also after a crash', async () => {
+  const [folder, crashed] = [scratchFolder(), scratchFolder()];
+  const durable = { durable: true };
+  await using kv = await open(folder);
+  for (const key of ['key', 'gone', 'key']) await kv.values().set(key, 2, durable);
+  for (const key of ['kept', 'reset']) await kv.counter(key).add(3, durable);
+  await kv.values().delete('gone', durable);
+  await kv.counter('reset').delete(durable);
+  writeFileSync(join(crashed, 'values'), `${readFileSync(join(folder, 'values'))}123\t{"li`);
+  await kv.close();
+  const read = `console.log(JSON.stringify([await values.list(), await kv.counter('kept').value(), await kv.counter('reset').value()]))`;
+  for (const one of [folder, crashed])
+    expect(JSON.parse(await onRelease(PREVIOUS_RELEASE, one, read))).toEqual([
+      [{ key: 'key', value: 2 }],
+      3,
+      0,
+    ]);
 });
