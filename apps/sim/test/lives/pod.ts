@@ -67,13 +67,15 @@ export class Pod implements Process {
     const hadJoined = this.client !== undefined;
     this.state = 'stopping';
     world.trace(`${this.name} stops`);
-    const wasDisturbed = world.isDisturbed;
+    // A pod that is stopped while no other is ready may find nobody to take its data.
+    const canHandOver = () => !world.isDisturbed && world.ready.length > 0;
+    const couldHandOver = canHandOver();
     const isClean = await this.#kv?.shutdown().then(
       () => true,
       (error) => world.reportError(this, error),
     );
     if (isClean && hadJoined) this.onSaved();
-    if (isClean && !wasDisturbed && !world.isDisturbed && world.ready.length > 0)
+    if (isClean && couldHandOver && canHandOver())
       for (const operation of this.knows) world.handedOver.add(operation);
     else world.handedOver.clear();
     this.#end();
