@@ -10,7 +10,7 @@ import type { Figure } from '../lib/report.ts';
 
 const SERVER = fileURLToPath(new URL('../../apps/server/bin/ml-server.js', import.meta.url));
 const PORT = 14_040;
-const REQUESTS = sized(2000, 20);
+const REQUESTS = sized(1000, 20);
 
 async function send(method: string, path: string, body?: string): Promise<string> {
   const response = await fetch(`http://127.0.0.1:${PORT}${path}`, { method, body: body ?? null });
