@@ -5,5 +5,11 @@ import type { KvStore } from '../store/store.ts';
 export interface SyncParts {
   readonly store: KvStore;
   readonly memberlist: Memberlist | undefined;
-  readonly observer: { observes(key: string, codecId: string): boolean } | undefined;
+  readonly observer:
+    | {
+        readonly observesAll: boolean;
+        observes(key: string, codecId: string): boolean;
+        proxiedState(isJoin: boolean, unknownKeys: readonly string[]): Promise<Uint8Array>;
+      }
+    | undefined;
 }

@@ -74,12 +74,31 @@ test('a member that does not announce digests gets full states', async () => {
   expect(cluster.log.lines.filter(({ message }) => message.includes('refused'))).toEqual([]);
 });
 
-test('an observer that declines digests gets a full state', async () => {
+test('an observer of all keys declines digests, and gets a full state', async () => {
   const { cluster, a, b, bytesOfMinute } = await pair({ pushPullIntervalMs: 0 });
-  b.kv.observe({ id: 'other' });
+  b.kv.observe();
   await put(cluster, a, 'new', 'n', 1);
   await bytesOfMinute();
   expect(seen(b, 'new', 'n')).toBe(1);
+});
+
+test('an observer of one codec compares the other keys by their digests', async () => {
+  const { cluster, a, b, bytesOfMinute } = await pair({ pushPullIntervalMs: 0 });
+  b.kv.observe({ id: 'other' });
+  await put(cluster, a, 'new', 'n', 1);
+  expect(await bytesOfMinute()).toBeLessThan(LONG.length);
+  expect(seen(b, 'new', 'n')).toBe(1);
+});
+
+test('an observer answers digests with the observed keys of a third member, K-65', async () => {
+  const { cluster, a, b, add, bytesOfMinute } = await pair({ pushPullIntervalMs: 0 });
+  const c = await add();
+  await bytesOfMinute();
+  b.kv.observe(mapCodec);
+  cluster.network.partition([a.ip], [c.ip]);
+  await put(cluster, c, 'new', 'n', 1);
+  for (let minute = 0; minute < 5; minute++) await bytesOfMinute();
+  expect([seen(b, 'new', 'n'), seen(a, 'new', 'n')]).toEqual([1, 1]);
 });
 
 test('a codec whose canonical() throws is compared by its encoding', async () => {
