@@ -128,6 +128,41 @@ describe('a value without ttlMs', () => {
     expect([await keysAt(nodes[0]), await keysAt(next)]).toEqual([['new'], ['new']]);
   });
 
+  test.each([0, 5000])(
+    'can be a default of a new process with the same name, %i ms after its start',
+    async (delayMs) => {
+      const config = { randomizeName: false };
+      const { cluster, nodes, wait } = await started(2, { config });
+      await nodes[1].kv.ephemeral().setDefault('x', 'old');
+      await wait(2000);
+      await cluster.settle(nodes[1].kv.close());
+      const next = await cluster.start(
+        { config: { join: ['10.0.0.1:7946'], ...config } },
+        nodes[1].ip,
+      );
+      await wait(delayMs);
+      expect(await cluster.settle(keysAt(next))).toEqual([]);
+      await cluster.settle(next.kv.ephemeral().setDefault('x', 'young'));
+      await wait(3000);
+      expect(await nodes[0].kv.ephemeral().get('x')).toBe('young');
+    },
+  );
+
+  test('that is a default from before the join replaces that of a member that has gone', async () => {
+    const { cluster, nodes, wait } = await started(2);
+    await nodes[1].kv.ephemeral().setDefault('x', 'old');
+    await wait(2000);
+    await cluster.settle(nodes[1].kv.shutdown());
+    const cut = cluster.network.partition(['10.0.0.3'], [nodes[0].ip]);
+    const next = await cluster.start({ config: { join: ['10.0.0.1:7946'] } });
+    const written = next.kv.ephemeral().setDefault('x', 'young');
+    await wait(1000);
+    cut[Symbol.dispose]();
+    await cluster.settle(written);
+    await wait(MINUTE);
+    expect(await nodes[0].kv.ephemeral().get('x')).toBe('young');
+  });
+
   test('that is a default loses against a write, and replaces the default of a member that has gone', async () => {
     const { cluster, nodes, wait } = await started();
     const [a, b, c] = nodes.map(({ kv }) => kv.ephemeral());
