@@ -106,6 +106,8 @@ describe('a counter', () => {
     for (const key of ['flag', 'ml/ephemeral', 'collectors/ml-ring'])
       expect(await a('POST', `/counters/${key}`, '1'), key).toBe(409);
     expect(await a('DELETE', '/counters/collectors/ml-ring')).toBe(409);
+    const backup = JSON.stringify([{ key: 'ml/ephemeral', total: 1, shares: {} }]);
+    expect(await a('POST', '/counter-backups', backup)).toBe(400);
     expect(await a('GET', '/store/collectors/ml-ring')).toMatchObject({ deleted: false });
   });
 

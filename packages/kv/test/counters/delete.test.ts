@@ -125,6 +125,13 @@ test('a backup restores a counter once, whether it was deleted or its old file r
   }
 });
 
+test('a counter cannot take a key of the store itself, or one that is no string', async () => {
+  const { kv } = await start();
+  for (const key of ['ml/values', 'ml/ephemeral', 'ml/counter-resets'])
+    expect(() => kv.counter(key)).toThrow('belongs to the store itself');
+  expect(() => kv.counter(42)).toThrow('use a string');
+});
+
 test("values.delete() refuses a counter's key, and a durable add() a member without a file", async () => {
   const { kv } = await start();
   await kv.counter('quota').add(1);

@@ -48,7 +48,11 @@ const restore = endpoint({
       const backup = counterCodec.decode(Buffer.from(JSON.stringify(shares)));
       // The last save includes all earlier writes.
       const options = { durable: durable && at === body.length - 1 };
-      await kv.counter(key).restore(total, backup, options).catch(refuse);
+      try {
+        await kv.counter(key).restore(total, backup, options);
+      } catch (error) {
+        refuse(error);
+      }
     }
     return { written: body.length };
   },
