@@ -71,7 +71,11 @@ const RUN_BY_A_TEST: readonly (readonly [page: RegExp, languages: string, test: 
 
 /** Commands that CI cannot run, the pages that may have them, and the words in which CONTRIBUTING.md admits that. */
 const NOT_RUN: readonly (readonly [command: RegExp, page: RegExp, admission: string])[] = [
-  [/^(kubectl|docker) /, /\/(kubernetes|restart)\.md$/, '`docker` and `kubectl` commands as written'],
+  [
+    /^(kubectl|docker) /,
+    /\/(kubernetes|restart)\.md$/,
+    '`docker` and `kubectl` commands as written',
+  ],
   [/^ml-sim advise /, /\/tuning\.md$/, "the guide's commands as written"],
 ];
 

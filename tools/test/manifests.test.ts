@@ -37,7 +37,7 @@ test('the flags of the StatefulSet are valid, and its ports are those of the ser
   const variables = args.flatMap((arg) =>
     [...arg.matchAll(/\$\((\w+)\)/g)].map(([, name]) => name),
   );
-  expect(env.map(({ name }) => name)).toEqual([...new Set(variables)]);
+  expect(env.map(({ name }) => name)).toEqual(['ML_SERVER_TOKEN_FILE', ...new Set(variables)]);
   const command = readCommand(
     args.map((arg) => arg.replace(/\$\(\w+\)/g, '10.0.0.1')),
     {},

@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { silentLogger } from '@ml/runtime';
 import type { FastifyInstance } from 'fastify';
+import { Drain } from '../src/http/drain.ts';
 import { httpServer } from '../src/http/server.ts';
 import { buildInfo } from '../src/member/version.ts';
 import { ScriptedCluster, type ScriptOptions } from './scripted-cluster.ts';
@@ -14,6 +15,7 @@ export async function simulatedServer(options: ScriptOptions): Promise<FastifyIn
     log: silentLogger,
     member,
     watch,
+    drain: new Drain(runtime),
     askReady: async () => ({ answer: 200 }),
     metrics: async () => ({ contentType: 'text/plain', body: '' }),
     config: () => '',

@@ -230,6 +230,12 @@ test('the OpenAPI document describes every path', async () => {
       '/kv/{key}',
       '/kv-defaults/{key}',
       '/kv-events',
+      '/ephemeral',
+      '/ephemeral/{key}',
+      '/ephemeral-events',
+      '/counters',
+      '/counters/{key}',
+      '/counter-backups',
     ]);
     const refs = JSON.stringify(document).matchAll(/"#\/components\/schemas\/([^"]*)"/g);
     for (const [, name = ''] of refs) expect(document.components.schemas).toHaveProperty(name);

@@ -119,7 +119,7 @@ test('each operation of the OpenAPI document has its own id, and guarded ones na
   const guarded = operations.filter(({ security }) => security).map((one) => one.operationId);
   const named = (pattern: RegExp) =>
     operations.map(({ operationId }) => operationId).filter((id) => pattern.test(id));
-  expect(guarded).toEqual(named(/Forget|Tasks|Store|Kv|Ephemeral|Counters/));
+  expect(guarded).toEqual(named(/Forget|Tasks|Store|Kv|Ephemeral|Counter/));
 });
 
 test("a node with a small limit serves its peers' values, and refuses only its own writes", async () => {

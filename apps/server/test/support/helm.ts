@@ -48,6 +48,8 @@ export async function installChart(sources = guideSources()): Promise<ProductClu
 }
 
 function guideSources(): string[] {
-  const urls = repositoryFile('docs/guides/kubernetes.md').matchAll(/\/\/pyroscope-([a-z-]+):4040/g);
+  const urls = repositoryFile('docs/guides/kubernetes.md').matchAll(
+    /\/\/pyroscope-([a-z-]+):4040/g,
+  );
   return [...urls].map(([, component]) => component);
 }

@@ -5,7 +5,7 @@ import { formatAddress } from '@ml/transport/internal';
 import { splitPairs } from '../codecs/full-state.ts';
 import { decodeKeyValuePair } from '../codecs/key-value-pair.ts';
 import { holdsValues } from '../sync/protocol.ts';
-import { isPrivateCodec } from '../values/private-codecs.ts';
+import { isPrivateCodec } from './private-codecs.ts';
 
 /** One copy can come from another newcomer, which has only its defaults or an old values file. */
 const ENOUGH_COPIES = 3;

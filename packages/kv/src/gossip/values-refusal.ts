@@ -4,7 +4,7 @@ import type { Address } from '@ml/transport';
 import { formatAddress } from '@ml/transport/internal';
 import type { KeyValuePair } from '../codecs/key-value-pair.ts';
 import { mayHaveOwnCodecs } from '../sync/protocol.ts';
-import { isPrivateCodec } from '../values/private-codecs.ts';
+import { isPrivateCodec } from './private-codecs.ts';
 
 /** Keeps the data of programs out of a member with `refusesValues`, from which strangers could read it. K-88 */
 export class ValuesRefusal {

@@ -26,7 +26,7 @@ function makeStore(tombstoneTimeoutMs = TIMEOUT_MS) {
     now: () => clock.now,
     tombstoneTimeoutMs,
     deletedKeyTimeoutMs: 30_000,
-    onTombstones: (...line) => counted.push(line),
+    onTombstones: ({ key }, ...numbers) => counted.push([key, ...numbers]),
   });
   const purgeAfter = (ms: number) => {
     clock.now = ms;

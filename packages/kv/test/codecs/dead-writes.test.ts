@@ -1,7 +1,7 @@
 import { seededRandom } from '@ml/runtime';
 import { expect, test } from 'vitest';
-import { DeadWrites, NO_DEAD_WRITES } from '../../src/values/dead-writes.ts';
-import { Ranges } from '../../src/values/ranges.ts';
+import { DeadWrites, NO_DEAD_WRITES } from '../../src/codecs/dead-writes.ts';
+import { Ranges } from '../../src/codecs/ranges.ts';
 
 const unionOf = (all) =>
   all.reduce((sum, [from, to]) => sum.union(Ranges.of(from, to)), Ranges.none);

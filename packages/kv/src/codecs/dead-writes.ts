@@ -1,7 +1,7 @@
 import type { Runtime } from '@ml/runtime';
 import { utf8Length } from '@ml/wire/internal';
-import { EMPTY_TABLE, type ItemTable } from '../codecs/item-table.ts';
-import type { LwwItem, WriteId } from '../codecs/lww-item.ts';
+import { EMPTY_TABLE, type ItemTable } from './item-table.ts';
+import type { LwwItem, WriteId } from './lww-item.ts';
 import { Ranges } from './ranges.ts';
 
 /** An eighth of the store's default size: about 40,000 processes that have written. */
