@@ -63,6 +63,23 @@ test.each([
   expect(types(nodes)).toEqual([type]);
 });
 
+test.each([
+  [{ a: ips(1), b: ips(2), c: ips(11) }, 'joined'],
+  [{ a: ips(1, 2), b: ips(3, 4), c: ips(11, 12) }, 'joined'],
+  [{ a: ips(1), b: ips(2), c: ips(11, 12) }, 'unknown'],
+  [{ a: ips(1, 2, 3), c: ips(11) }, 'unknown'],
+  [{ a: ips(1, 2, 3), b: [], c: ips(11) }, 'unknown'],
+])('with the names %j, of which c is silent, a cold start is %s', async (names, type) => {
+  const cluster = new TestCluster();
+  for (const [name, listed] of Object.entries(names)) cluster.resolver.setAddresses(name, listed);
+  const running = [...names.a, ...(names.b ?? [])];
+  cluster.network.partition(running, names.c);
+  const join = Object.keys(names).map((name) => `dns+${name}:7946`);
+  const nodes = await startAll(cluster, running, { join });
+  await cluster.runtime.runFor(60_000);
+  expect(new Set(types(nodes))).toEqual(new Set([type]));
+});
+
 test('a new DNS answer ends the backoff of the first pod', async () => {
   const cluster = new TestCluster();
   const [{ kv }] = await startAll(cluster, ips(1), { join: ALL_PODS });
