@@ -155,8 +155,8 @@ export class Client {
   }
 
   #judge(key: string, id: number | undefined, circumstance?: string): void {
-    const { ledger, setup } = this.#world;
-    const verdict = ledger.judgeRead(this.#pod.knows, key, id);
+    const { ledger, setup, now } = this.#world;
+    const verdict = ledger.judgeRead(this.#pod.knows, key, id, now);
     const isLimited = key.startsWith('tenant/') && Object.keys(setup.limits).length > 0;
     const ofAbsence = this.#pod.circumstance ?? (isLimited ? 'in a full store' : undefined);
     const where = verdict?.rule === RULES.absent ? ofAbsence : undefined;

@@ -43,6 +43,8 @@ export interface Verdict {
   readonly detail: string;
 }
 
+/** With the default of five minutes, a life would have to last for hours. */
+export const TOMBSTONE_TIMEOUT_MS = 20_000;
 /** Timestamps advance by a millisecond for each write of a burst. */
 const STAMP_SLACK_MS = 1000;
 
@@ -77,7 +79,12 @@ export class Ledger {
   }
 
   /** Judges a read of a key that returned this number, or nothing. A write that the read shows becomes known. */
-  judgeRead(knows: Knowledge, key: string, id: number | undefined): Verdict | undefined {
+  judgeRead(
+    knows: Knowledge,
+    key: string,
+    id: number | undefined,
+    nowMs: number,
+  ): Verdict | undefined {
     const all = this.#byKey.get(key) ?? [];
     const known = all.filter((one) => knows.has(one));
     const isLater = (one: Operation, other: Operation) => one.atMs - other.atMs > this.#marginMs;
@@ -96,8 +103,13 @@ export class Ledger {
     const later = successor ?? known.findLast((one) => isLater(one, shown));
     if (later === undefined) return undefined;
     const detail = `${key}, ${textOf(shown)}, ${textOf(later)}`;
-    const isDeleted = all.some((one) => one.type === 'delete' && one.id > id);
-    if (successor === undefined && isDeleted) return { rule: UNDECIDABLE.unseen, detail };
+    // Only a delete that may be forgotten excuses the read, and only if no later write that the reader knows has outlived that delete.
+    const excuses = (one: Operation) =>
+      one.type === 'delete' &&
+      one.id > id &&
+      nowMs - one.atMs > TOMBSTONE_TIMEOUT_MS - this.#marginMs &&
+      !known.some((next) => next.type === 'set' && isLater(next, one));
+    if (successor === undefined && all.some(excuses)) return { rule: UNDECIDABLE.unseen, detail };
     return { rule: later.type === 'delete' ? RULES.undeleted : RULES.stale, detail };
   }
 

@@ -2,13 +2,17 @@
 import type { MemberlistKv } from '@ml/kv';
 import type { JoinedRing } from '@ml/ring';
 import { Client, isSaved, tenantCodecOf } from './client.ts';
-import { type Knowledge, type Operation, RULES, UNDECIDABLE } from './ledger.ts';
+import {
+  type Knowledge,
+  type Operation,
+  RULES,
+  TOMBSTONE_TIMEOUT_MS,
+  UNDECIDABLE,
+} from './ledger.ts';
 import { PORT, type Process, type Program, type Volume, type World } from './world.ts';
 
 /** The keys of each call of `runPerKey()`. */
 export const TASK_KEYS = 6;
-/** With the default of five minutes, a life would have to last for hours. */
-const TOMBSTONE_TIMEOUT_MS = 20_000;
 
 export class Pod implements Process {
   readonly name: string;
