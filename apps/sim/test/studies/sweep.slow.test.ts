@@ -3,8 +3,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { Cell } from '../../src/studies/sweep/cell.ts';
-import { speedOf } from '../../src/studies/sweep/columns.ts';
+import { bestRows, columnsOf, speedOf } from '../../src/studies/sweep/columns.ts';
 import { type CellResult, runCells } from '../../src/studies/sweep/node-cell-pool.ts';
+import { sweepText } from '../../src/studies/sweep/report.ts';
+import { sweepRow } from '../../src/studies/sweep/rows.ts';
 import { bundled } from '../bundle.ts';
 import { mlSim } from '../ml-sim.ts';
 
@@ -44,7 +46,7 @@ describe('ml-sim sweep', () => {
     expect(out).toMatch(
       /FAILED memberlist\.gossip_interval=400ms network\.loss=0%: propagation p99 < 250ms {2}\(\d+ms, seed 1; 1 of 1 runs failed\)/,
     );
-    expect(out).toMatch(/\nfailed: every assertion held in 2 of 4 runs\n$/);
+    expect(out).toMatch(/\nfailed: an assertion did not hold in 2 of 4 runs\n$/);
     expect(err).toMatch(/4 of 4 runs, \d+x real time/);
   });
 
@@ -75,6 +77,49 @@ describe('ml-sim sweep', () => {
     expect(speedOf(rows).title).toBe('converged');
     expect(speedOf([...rows, { ...rows[0], oldestHeartbeatMs: 9000 }]).title).toBe(
       'oldest heartbeat',
+    );
+  });
+
+  test('does not rank by heartbeat ages that a fault has set, nor by deaths', () => {
+    const rows = [
+      {
+        hasFaults: true,
+        oldestHeartbeatMs: 605_000,
+        convergedMs: 40_000,
+        bytesPerNodeS: 1,
+        deaths: 1,
+      },
+      {
+        hasFaults: true,
+        oldestHeartbeatMs: 640_000,
+        convergedMs: 9000,
+        bytesPerNodeS: 2,
+        deaths: 2,
+      },
+    ];
+    expect(speedOf(rows).title).toBe('converged');
+    const deaths = columnsOf(rows).find(({ title }) => title === 'deaths');
+    expect(bestRows(deaths, rows)).toEqual([]);
+  });
+
+  test('counts the runs that broke each assertion', () => {
+    const runs = ['a', 'b'].map((broken, seed) => ({
+      cell: { seed },
+      outcome: {
+        verdicts: ['a', 'b'].map((text) => ({ text, held: text !== broken, found: '1' })),
+        propagation: { count: 0 },
+        undecided: [],
+        warnings: [],
+      },
+    }));
+    const report = {
+      varied: [{ path: 'x' }],
+      seeds: [0, 1],
+      wanted: 1,
+      rows: [sweepRow(['x=1'], runs)],
+    };
+    expect(sweepText(report).match(/\d of 2 runs failed/g)).toEqual(
+      Array(2).fill('1 of 2 runs failed'),
     );
   });
 

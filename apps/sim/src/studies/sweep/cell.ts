@@ -31,6 +31,8 @@ export interface CellOutcome {
   /** What was not injected as written. */
   readonly warnings: readonly string[];
   readonly endMs: number;
+  /** Whether the run injected a fault. */
+  readonly hasFaults: boolean;
   readonly executedEvents: number;
   /** Propagation of the workload's writes, including those that never arrived. */
   readonly propagation: HistogramSummary;
@@ -92,6 +94,7 @@ function outcomeOf(result: RunResult, heartbeats: HeartbeatFigures | undefined):
     undecided,
     warnings,
     endMs,
+    hasFaults: findings.healedAtMs > 0,
     executedEvents: result.executedEvents,
     propagation: durationsOf(findings, 'propagation'),
     heartbeats,

@@ -5,6 +5,8 @@ import type { SweepRow } from './rows.ts';
 export interface Column {
   readonly title: string;
   readonly meaning?: string;
+  /** No value of it is better than another. */
+  readonly isUnranked?: true;
   /** Undefined: not measured. */
   readonly value: (row: SweepRow) => number | undefined;
   readonly format: (value: number) => string;
@@ -42,7 +44,13 @@ const COLUMNS: readonly Column[] = [
   P99,
   OLDEST,
   TRAFFIC,
-  { title: 'deaths', value: (row) => row.deaths, format: String },
+  {
+    title: 'deaths',
+    meaning: 'not ranked, because a member that has crashed should be declared dead',
+    isUnranked: true,
+    value: (row) => row.deaths,
+    format: String,
+  },
   {
     title: 'false deaths',
     meaning: 'those of members that ran and could be reached',
@@ -61,6 +69,8 @@ export function columnsOf(rows: readonly SweepRow[]): readonly Column[] {
 /** The measured column that says most about the speed of gossip. */
 export function speedOf(rows: readonly SweepRow[]): Column {
   if (columnsOf(rows).includes(P99)) return P99;
+  // A partition or a pause ages heartbeats by its own length, whatever the settings are.
+  if (rows.some(({ hasFaults }) => hasFaults)) return CONVERGED;
   // Heartbeats have a resolution of one second, so a smaller spread would name the fastest row by chance.
   const ages = rows.flatMap((row) => OLDEST.value(row) ?? []);
   return Math.max(...ages) - Math.min(...ages) > 1000 ? OLDEST : CONVERGED;
@@ -77,7 +87,9 @@ export function bestRows(
   rows: readonly SweepRow[],
   all: readonly SweepRow[] = rows,
 ): readonly SweepRow[] {
-  const lowest = column.format(Math.min(...rows.flatMap((row) => column.value(row) ?? [])));
+  const least = Math.min(...rows.flatMap((row) => column.value(row) ?? []));
+  if (column.isUnranked || !Number.isFinite(least)) return [];
+  const lowest = column.format(least);
   const best = rows.filter((row) => cellText(column, row) === lowest);
   return all.every((row) => cellText(column, row) === lowest) ? [] : best;
 }

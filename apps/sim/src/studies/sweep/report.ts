@@ -114,7 +114,7 @@ function chartHtml({ rows, varied }: SweepReport): readonly string[] {
   const speed = speedOf(rows);
   const all = rows.map((row) => ({
     x: row.bytesPerNodeS / 1000,
-    y: speed.value(row) ?? Number.NaN,
+    y: (speed.value(row) ?? Number.NaN) / 1000,
     label: valuesOf(row).join(', '),
     hasFailed: !hasPassed(row),
   }));
@@ -123,7 +123,7 @@ function chartHtml({ rows, varied }: SweepReport): readonly string[] {
   const chart = scatterSvg({
     title: 'Speed against traffic',
     xLabel: 'kB/s per node',
-    yLabel: `${speed.title} in ms`,
+    yLabel: `${speed.title} in s`,
     points: points.toSorted((a, b) => Number(a.hasFailed) - Number(b.hasFailed)),
   });
   const missing = all.filter((point) => !points.includes(point)).map(({ label }) => label);
@@ -170,7 +170,10 @@ function conclusionOf(report: SweepReport): string {
   if (checksNothing(report)) return 'nothing was checked: the scenario has no assertions';
   const held = report.rows.reduce((sum, row) => sum + row.held, 0);
   const runs = report.rows.reduce((sum, row) => sum + row.runs.length, 0);
-  return `${held === runs && isComplete(report) ? 'passed' : 'failed'}: every assertion held in ${held} of ${runs} runs`;
+  if (held < runs) return `failed: an assertion did not hold in ${runs - held} of ${runs} runs`;
+  if (!isComplete(report))
+    return `failed: interrupted, although every assertion held in the first ${runs} runs`;
+  return `passed: every assertion held in ${runs} of ${runs} runs`;
 }
 
 function checksNothing({ rows }: SweepReport): boolean {
@@ -207,10 +210,10 @@ function tableOf(report: SweepReport): Required<Table> {
   };
 }
 
-function failureLines({ settings, failed, held, runs }: SweepRow): readonly string[] {
+function failureLines({ settings, failed, runs }: SweepRow): readonly string[] {
   return failed.map(
-    ({ text, found, seed }) =>
-      `FAILED ${settings.join(' ')}: ${text}  (${found}, seed ${seed}; ${runs.length - held} of ${runs.length} runs failed)`,
+    ({ text, found, seed, count }) =>
+      `FAILED ${settings.join(' ')}: ${text}  (${found}, seed ${seed}; ${count} of ${runs.length} runs failed)`,
   );
 }
 

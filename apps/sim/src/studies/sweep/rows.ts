@@ -13,9 +13,12 @@ export interface SweepRow {
     readonly text: string;
     readonly found: string;
     readonly seed: number;
+    /** Number of runs in which this assertion did not hold. */
+    readonly count: number;
   }[];
   /** What some run could not tell. */
   readonly undecided: readonly string[];
+  readonly hasFaults: boolean;
   /** Mean over all seeds; undefined when the scenario has no workload. */
   readonly p50Ms: number | undefined;
   readonly p99Ms: number | undefined;
@@ -37,8 +40,12 @@ export function sweepRow(settings: readonly string[], runs: readonly CellResult[
   const converged = outcomes.flatMap(({ convergedMs }) => convergedMs ?? []);
   const failed = new Map<string, SweepRow['failed'][number]>();
   for (const { cell, outcome } of runs) {
-    for (const { text, held, found } of outcome.verdicts) {
-      if (!held && !failed.has(text)) failed.set(text, { text, found, seed: cell.seed });
+    const broken = new Map(
+      outcome.verdicts.filter(({ held }) => !held).map((one) => [one.text, one]),
+    );
+    for (const { text, found } of broken.values()) {
+      const first = failed.get(text) ?? { text, found, seed: cell.seed, count: 0 };
+      failed.set(text, { ...first, count: first.count + 1 });
     }
   }
   return {
@@ -47,6 +54,7 @@ export function sweepRow(settings: readonly string[], runs: readonly CellResult[
     held: outcomes.filter(({ verdicts }) => verdicts.every(({ held }) => held)).length,
     failed: [...failed.values()],
     undecided: [...new Set(outcomes.flatMap(({ undecided }) => undecided))],
+    hasFaults: outcomes.some(({ hasFaults }) => hasFaults),
     p50Ms: meanOfAny(measured.map(({ propagation }) => propagation.p50)),
     p99Ms: meanOfAny(measured.map(({ propagation }) => propagation.p99)),
     oldestHeartbeatMs: outcomes.reduce((most, each) => Math.max(most, each.oldestHeartbeatMs), 0),
