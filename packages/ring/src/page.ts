@@ -14,3 +14,4 @@ export {
   type ShardStatus,
 } from './lookup/ring-page.ts';
 export { journalChanges } from './reader/ring-journal.ts';
+export { balance } from './tasks/balance.ts';

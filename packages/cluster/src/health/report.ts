@@ -23,6 +23,16 @@ export interface MemberReport {
   readonly maps: readonly ReportedMap[];
   /** This member's part of each sharded map, rate limit and cache, backups included. */
   readonly shardedMaps?: readonly ReportedMap[];
+  /** How long this member has run, and who has gone meanwhile. Members of 0.11 do not send it. */
+  readonly history?: { readonly upMs: number; readonly departures: readonly ReportedDeparture[] };
+}
+
+/** A former member, as another one saw it. */
+export interface ReportedDeparture extends Pick<ReportedMember, 'id' | 'name' | 'address'> {
+  /** Whether it left gracefully. */
+  readonly hasLeft: boolean;
+  readonly joinedAgoMs: number;
+  readonly goneAgoMs: number;
 }
 
 /** A member, as another one sees it. */
@@ -106,6 +116,21 @@ export function parseReport(value: unknown): MemberReport {
       })),
     }),
     ...(report.has('shardedMaps') && { shardedMaps: report.list('shardedMaps').map(mapOf) }),
+    ...(report.has('history') && { history: historyOf(fieldsOf(report.any('history'))) }),
+  };
+}
+
+function historyOf(history: Fields): NonNullable<MemberReport['history']> {
+  return {
+    upMs: history.number('upMs'),
+    departures: history.list('departures').map((departure) => ({
+      id: departure.string('id'),
+      name: departure.string('name'),
+      address: departure.string('address'),
+      hasLeft: departure.any('hasLeft') === true,
+      joinedAgoMs: departure.number('joinedAgoMs'),
+      goneAgoMs: departure.number('goneAgoMs'),
+    })),
   };
 }
 

@@ -17,6 +17,12 @@ interface ReportedTask {
   readonly waitingFor: readonly string[];
 }
 
+interface TaskPlacement {
+  readonly isBalanced: boolean;
+  /** 0: no limit. */
+  readonly maxTasks: number;
+}
+
 /** One call of `runPerKey()` on one instance. */
 export interface TaskReport {
   readonly instance: string;
@@ -24,6 +30,8 @@ export interface TaskReport {
   readonly call: string;
   /** The number of all keys, with those of other instances. */
   readonly keyCount: number;
+  /** The options that decide where a key runs. Undefined from a worker of 0.11. */
+  readonly placement?: TaskPlacement;
   readonly tasks: readonly ReportedTask[];
 }
 
@@ -49,10 +57,12 @@ export function encodeReportMessage(message: Partial<ReportMessage>): Uint8Array
     writer.text(1, key).text(2, state).int64(3, failures).text(4, lastError);
     for (const name of waitingFor) writer.text(5, name, true);
   };
-  for (const { instance, call, keyCount, tasks } of reports) {
+  for (const { instance, call, keyCount, placement, tasks } of reports) {
     writer.message(5, () => {
       writer.text(1, instance).text(2, call).int64(3, keyCount);
       for (const task of tasks) writer.message(4, () => writeTask(task));
+      if (placement !== undefined)
+        writer.int64(5, Number(placement.isBalanced), true).int64(6, placement.maxTasks);
     });
   }
   return writer.finish();
@@ -79,15 +89,19 @@ export function decodeReportMessage(bytes: Uint8Array): ReportMessage {
 function readReport(reader: ProtobufReader): TaskReport {
   const tasks: ReportedTask[] = [];
   const nextTask = (): ReportedTask => reader.message(() => readTask(reader));
-  let [instance, call, keyCount] = ['', '', 0];
+  let [instance, call, keyCount, maxTasks] = ['', '', 0, 0];
+  let isBalanced: boolean | undefined;
   while (reader.next()) {
     if (reader.field === 1) instance = reader.text();
     else if (reader.field === 2) call = reader.text();
     else if (reader.field === 3) keyCount = reader.uint32();
     else if (reader.field === 4) append(tasks, nextTask());
+    else if (reader.field === 5) isBalanced = reader.uint32() !== 0;
+    else if (reader.field === 6) maxTasks = reader.int64();
     else reader.skip();
   }
-  return { instance, call, keyCount, tasks };
+  const report = { instance, call, keyCount, tasks };
+  return isBalanced === undefined ? report : { ...report, placement: { isBalanced, maxTasks } };
 }
 
 function readTask(reader: ProtobufReader): ReportedTask {

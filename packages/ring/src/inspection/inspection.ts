@@ -8,6 +8,7 @@ import { replicasOf } from '../lookup/lookup.ts';
 import { type MovedRange, movedRanges, type RangeOwners } from '../lookup/moved-ranges.ts';
 import { type Operation, Write } from '../lookup/operation.ts';
 import { USABLE } from '../lookup/operation-health.ts';
+import { OwnerTable } from '../lookup/owner-table.ts';
 import { type RestartSafety, restartSafetyOf } from '../lookup/restart.ts';
 import { SeenHeartbeats } from '../lookup/seen-heartbeats.ts';
 import { RingView, type ViewOptions } from '../lookup/view.ts';
@@ -117,6 +118,11 @@ export class RingInspection {
     const inspection = new RingInspection(this.#view.subset(positions), { operation });
     this.#shared.shard = { of, positions, inspection };
     return inspection;
+  }
+
+  /** The owners of all keys, as a member of the ring computes them. */
+  owners(nowUnixMs: number): OwnerTable {
+    return new OwnerTable(this.#view, this.#view.healthFor(Write, nowUnixMs).flags);
   }
 
   /** The ring without the instances of excluded zones. */
