@@ -28,6 +28,8 @@ const PAGES: Readonly<Record<string, string>> = {
   'GET /api/v1/status/buildinfo': 'Version and revision as JSON.',
   'GET /api/v1/openapi.json /api/swagger.json': 'The OpenAPI document, and a redirect to it.',
   'GET /debug/pprof /debug/pprof/* /debug/fgprof': '404, with how to profile Node instead.',
+  'DELETE /api/v1/service/missing':
+    'Only in `ml-server attach`: stops reporting the missing member `id`.',
   'GET /api/v1/service': 'Only in `ml-server attach`: members, links, jobs and maps as JSON.',
   'GET /ui/playground': 'Only in `ml-server dev`: its nodes.',
   'POST /ui/playground': 'Only in `ml-server dev`: `kill=<name>` or `revive=<name>`.',

@@ -1,5 +1,9 @@
+import { observeCluster } from '@ml/cluster/internal';
+import { StaticResolver } from '@ml/dns-discovery/testing';
 import { expect, test } from 'vitest';
+import { World } from '../../../packages/cluster/test/support/world.ts';
 import { serviceView } from '../src/verdicts/service-view.ts';
+import { ServiceHistory } from '../src/watch/service-history.ts';
 
 test('a busy member is one finding with its lag, also when only its peers can say so', () => {
   const members = ['a', 'b', 'c'].map((id, at) => ({ id, address: `10.0.0.${at}:7946` }));
@@ -13,6 +17,102 @@ test('a busy member is one finding with its lag, also when only its peers can sa
     jobs: [],
     maps: [],
   }));
-  const { findings } = serviceView({ reports, failures: [] }, 0, 'shop');
+  const { findings } = serviceView({ reports, failures: [] }, new ServiceHistory(), 0, 'shop');
   expect(findings).toMatchObject([{ type: 'busy', tone: 'warn', cause: message }]);
+});
+
+/** Three replicas, and a way to attach to them by all their addresses. */
+async function service() {
+  const world = new World();
+  const { runtime, network } = world;
+  const all = await world.start(['a', 'b', 'c']);
+  await runtime.runFor(5000);
+  let observers = 0;
+  const attach = (more: string[] = []) => {
+    const observer = observeCluster({
+      runtime,
+      transport: network.transport({ host: `10.5.0.${++observers}`, port: 7946 }),
+      resolver: new StaticResolver({ random: runtime.random }),
+      join: [...all.map(({ cluster }) => cluster.address), ...more],
+      patienceMs: 6000,
+    });
+    const history = new ServiceHistory();
+    const look = async () => {
+      const survey = await runtime.settle(observer.survey());
+      history.see(survey, runtime.clock.unixMs());
+      return serviceView(survey, history, runtime.clock.unixMs(), '');
+    };
+    return { history, look, findings: async () => (await look()).findings.map(({ type }) => type) };
+  };
+  const add = (name: string) => world.start([name]);
+  return { runtime, all, attach, add };
+}
+
+test('crashed replicas stay missing, also for a later observer, until each is replaced or dismissed', async () => {
+  const { runtime, all, attach, add } = await service();
+  const { history, look, findings } = attach();
+  expect(await findings()).toEqual([]);
+  const ids = all.slice(1).map(({ cluster }) => cluster.self.id);
+  for (const one of all.slice(1)) one.kill();
+  await runtime.runFor(300_000);
+  for (const view of [await look(), await attach().look()]) {
+    expect(view.missing.map(({ id }) => id).sort()).toEqual(ids);
+    expect(view.findings).toMatchObject([{ type: 'missing', tone: 'bad' }]);
+  }
+  await add('d');
+  const { missing } = await look();
+  expect(missing).toHaveLength(1);
+  expect([history.dismiss('nobody'), history.dismiss(missing[0].id)]).toEqual([false, true]);
+  expect(await findings()).toEqual([]);
+});
+
+test('a frozen replica is missing until it thaws', async () => {
+  const { runtime, all, attach } = await service();
+  const { findings } = attach();
+  const frozen = all[2].freeze();
+  await runtime.runFor(300_000);
+  expect(await findings()).toEqual(['missing']);
+  frozen[Symbol.dispose]();
+  await runtime.runFor(60_000);
+  expect(await findings()).toEqual([]);
+});
+
+test('a scale-down is no finding, but an address at which no member ever was is one', async () => {
+  const { runtime, all, attach } = await service();
+  const { findings } = attach();
+  await findings();
+  await runtime.settle(all[2].cluster.shutdown());
+  await runtime.runFor(5000);
+  expect([await findings(), await attach().findings()]).toEqual([[], []]);
+  expect(await attach(['10.9.9.9:7946']).findings()).toEqual(['no-report']);
+});
+
+test('the restart of one replica does not hide the crash of another', async () => {
+  const { runtime, all, attach, add } = await service();
+  const { id } = all[1].cluster.self;
+  all[1].kill();
+  await runtime.runFor(60_000);
+  await runtime.settle(all[2].cluster.shutdown());
+  await runtime.runFor(5000);
+  await add('c');
+  expect((await attach().look()).missing).toMatchObject([{ id }]);
+});
+
+test('says within seconds that no member answers if all hang', async () => {
+  const { runtime, all, attach } = await service();
+  for (const one of all) one.freeze();
+  const start = runtime.clock.now();
+  expect(await attach().findings()).toEqual(['no-answer']);
+  expect(runtime.clock.now() - start).toBeLessThan(7000);
+});
+
+test('a replica that starts while another hangs replaces it', async () => {
+  const { runtime, all, attach, add } = await service();
+  const { findings } = attach();
+  await findings();
+  all[2].freeze();
+  await findings();
+  await add('d');
+  await runtime.runFor(120_000);
+  expect(await findings()).toEqual([]);
 });

@@ -6,6 +6,12 @@ export interface ServiceView {
   /** The most severe first. Empty if all is well. */
   readonly findings: readonly ServiceFinding[];
   readonly members: readonly ServiceMember[];
+  /** Former members that did not leave gracefully, and have not returned, been replaced or been dismissed. */
+  readonly missing: readonly {
+    readonly id: string;
+    readonly address: string;
+    readonly lastSeenUnixMs: number;
+  }[];
   readonly brokenLinks: readonly {
     readonly from: string;
     readonly to: string;

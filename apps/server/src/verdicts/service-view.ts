@@ -1,4 +1,5 @@
 import type { MemberReport, Survey } from '@ml/cluster/internal';
+import { duration } from '../contract/format.ts';
 import { groupBy } from '../contract/group-by.ts';
 import type {
   ServiceFinding,
@@ -7,9 +8,11 @@ import type {
   ServiceRun,
   ServiceView,
 } from '../contract/service.ts';
+import type { ServiceHistory } from '../watch/service-history.ts';
+import { named } from './ring-words.ts';
 
 const REACH =
-  'Check the address, -memberlist.cluster-label, the secret (ML_CLUSTER_SECRET or -secret.file) and firewalls.';
+  'Check that the members run and do not hang. Then check the address, -memberlist.cluster-label, the secret (ML_CLUSTER_SECRET or -secret.file) and firewalls.';
 const RELIEVE = 'Add replicas, or move synchronous work off the event loop. It stays a member.';
 /** What to do, by the code of a member's reason. Its other reasons are transient, or are findings of their own. */
 const FIXES: ReadonlyMap<string, string> = new Map([
@@ -20,7 +23,12 @@ const FIXES: ReadonlyMap<string, string> = new Map([
 ]);
 
 /** Merges the members' own views into one, and says what is wrong. */
-export function serviceView(survey: Survey, at: number, label: string): ServiceView {
+export function serviceView(
+  survey: Survey,
+  history: ServiceHistory,
+  at: number,
+  label: string,
+): ServiceView {
   const { reports } = survey;
   const members = membersOf(reports);
   const brokenLinks = reports.flatMap(({ id, brokenLinks }) =>
@@ -31,17 +39,23 @@ export function serviceView(survey: Survey, at: number, label: string): ServiceV
     at,
     label,
     members,
+    missing: history.missing.map(({ id, address, lastSeenUnixMs }) => ({
+      id,
+      address,
+      lastSeenUnixMs,
+    })),
     brokenLinks,
     jobs,
     pendingJobs: pendingJobsOf(reports, jobs),
     maps: mapsOf(reports),
     shardedMaps: shardedMapsOf(reports),
   };
-  return { ...view, findings: findingsOf(survey, view) };
+  return { ...view, findings: findingsOf(survey, history, view) };
 }
 
 function findingsOf(
   { reports, failures }: Survey,
+  history: ServiceHistory,
   view: Omit<ServiceView, 'findings'>,
 ): readonly ServiceFinding[] {
   if (reports.length === 0) {
@@ -55,7 +69,13 @@ function findingsOf(
       },
     ];
   }
-  const findings: ServiceFinding[] = [];
+  const findings = missingFindings(view);
+  for (const { address, error } of failures) {
+    if (history.knows(address)) continue;
+    const cause = `${address} does not answer: ${error}`;
+    const fix = 'Start the member that belongs there, or leave that address out.';
+    findings.push({ type: 'no-report', tone: 'warn', cause, fix });
+  }
   const groups = groupsOf(reports);
   if (groups.length > 1) {
     const cause = `the cluster is split into ${groups.length} groups: ${groups.map((ids) => ids.join(', ')).join(' | ')}`;
@@ -105,6 +125,27 @@ function findingsOf(
     });
   }
   return findings.toSorted((a, b) => Number(b.tone === 'bad') - Number(a.tone === 'bad'));
+}
+
+function missingFindings({
+  at,
+  members,
+  missing,
+  shardedMaps,
+}: Omit<ServiceView, 'findings'>): ServiceFinding[] {
+  const [first] = missing;
+  if (first === undefined) return [];
+  const [is, it, them] = missing.length === 1 ? ['is', 'it', 'it'] : ['are', 'they', 'them'];
+  const loss =
+    shardedMaps.length > 0 ? ` Items of sharded maps that only ${it} held are lost.` : '';
+  return [
+    {
+      type: 'missing',
+      tone: missing.length >= members.length ? 'bad' : 'warn',
+      cause: `${named(missing.map(({ id }) => id))} ${is} missing: ${it} crashed, hung or got cut off${missing.length > 1 ? ', the first' : ''} ${duration(at - first.lastSeenUnixMs)} ago`,
+      fix: `Restart or replace ${them}.${loss} If the service is meant to be smaller, dismiss ${them} on the page of ml-server attach.`,
+    },
+  ];
 }
 
 /** One sentence for each busy member, by id. Its peers report it too, since it may be too busy to answer. */

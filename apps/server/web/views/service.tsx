@@ -1,8 +1,10 @@
 import type { ComponentChildren, JSX } from 'preact';
+import { useState } from 'preact/hooks';
 import { byteSize, clock, count, duration, grouped } from '../../src/contract/format.ts';
 import type { ServiceView } from '../../src/contract/service.ts';
-import { read } from '../data/api.ts';
+import { change, read, urlOf } from '../data/api.ts';
 import { useAnswer } from '../data/use-answer.ts';
+import type { Tone } from '../model/condition.ts';
 import { Icon } from '../parts/icon.tsx';
 import { Pill } from '../parts/pill.tsx';
 import { ThemeButton } from '../parts/theme-button.tsx';
@@ -12,12 +14,27 @@ const MAX_FINDINGS = 10;
 /** Columns for which a phone has no room. */
 const WIDE_ONLY: ReadonlySet<string> = new Set(['Address', 'Took', 'Ran on', 'Members']);
 const MEMBER_TONES = { ready: 'ok', 'not ready': 'move', unknown: 'warn' } as const;
+const RUN_TONES: Readonly<Record<string, Tone>> = {
+  succeeded: 'ok',
+  finished: 'ok',
+  interrupted: 'warn',
+  failed: 'bad',
+  lost: 'bad',
+};
 
 /** The whole page of `ml-server attach`: the members, links, jobs and maps of a `joinCluster` cluster. */
 export function ServicePage(): JSX.Element {
-  const { answer: view, problem } = useAnswer('service', REFRESH_MS, (signal) =>
-    read<ServiceView>('service', {}, signal),
-  );
+  const [dismissed, setDismissed] = useState('');
+  const ask = (signal: AbortSignal) => read<ServiceView>('service', {}, signal);
+  const { answer: view, problem } = useAnswer('service', REFRESH_MS, ask, dismissed);
+  const dismiss = (id: string): void => {
+    // The next answer shows the outcome, also if the member has returned meanwhile.
+    const refresh = (): void => setDismissed(id);
+    change({ method: 'DELETE', url: urlOf('service/missing', { id }), body: '{}' }, '').then(
+      refresh,
+      refresh,
+    );
+  };
   const isStale = problem !== undefined;
   return (
     <>
@@ -36,6 +53,7 @@ export function ServicePage(): JSX.Element {
         ) : (
           <div class="grid">
             <Verdict view={view} isStale={isStale} />
+            {view.missing.length > 0 && <Missing missing={view.missing} onDismiss={dismiss} />}
             <Tables view={view} />
           </div>
         )}
@@ -89,6 +107,27 @@ function Verdict({
   );
 }
 
+function Missing({
+  missing,
+  onDismiss,
+}: Pick<ServiceView, 'missing'> & { readonly onDismiss: (id: string) => void }): JSX.Element {
+  return (
+    <Table
+      title="Missing members"
+      empty=""
+      head={['Member', 'Address', 'Last seen (UTC)', 'Action']}
+      rows={missing.map(({ id, address, lastSeenUnixMs }) => [
+        id,
+        address,
+        clock(lastSeenUnixMs),
+        <button key={id} type="button" class="button" onClick={() => onDismiss(id)}>
+          Dismiss
+        </button>,
+      ])}
+    />
+  );
+}
+
 function Tables({
   view: { members, brokenLinks, jobs, pendingJobs, maps, shardedMaps },
 }: {
@@ -123,7 +162,9 @@ function Tables({
           ...jobs.map(({ job, dueUnixMs, outcome, durationMs, member }) => [
             job,
             new Date(dueUnixMs).toISOString().slice(0, 19).replace('T', ' '),
-            outcome,
+            <Pill key={job} tone={RUN_TONES[outcome] ?? 'move'}>
+              {outcome}
+            </Pill>,
             durationMs === undefined ? '' : `${grouped(Math.round(durationMs))} ms`,
             member,
           ]),
