@@ -1,4 +1,4 @@
-import { computed, effect, type ReadonlySignal, signal } from '@preact/signals';
+import { batch, computed, effect, type ReadonlySignal, signal } from '@preact/signals';
 import type { Problem } from '../../src/contract/schema/common.ts';
 import type { JsonValue } from '../../src/contract/schema/values.ts';
 import { valueVersion } from '../../src/contract/value-version.ts';
@@ -8,8 +8,6 @@ import { readStream } from './stream.ts';
 
 /** A burst of changes is drawn once. */
 const DRAW_MS = 100;
-/** The time that a write of this page gets to come back in the stream. */
-const ECHO_MS = 1000;
 
 const ENDED: Problem = {
   type: 'about:blank',
@@ -24,8 +22,8 @@ export type Json = string | undefined;
 
 interface OwnWrite {
   readonly json: Json;
-  /** Whether the stream has had the time to report it. */
-  readonly isDue: boolean;
+  /** The versions before it, which a stream that lags may still report. Empty once the stream has caught up. */
+  readonly earlier: ReadonlySet<Json>;
 }
 
 const streamed = signal<ReadonlyMap<string, string> | undefined>(undefined);
@@ -44,8 +42,8 @@ export const values: {
   texts: computed(() => {
     if (streamed.value === undefined) return undefined;
     const all = new Map(streamed.value);
-    for (const [key, { json, isDue }] of ownWrites.value) {
-      if (isDue && problem.value === undefined) continue;
+    for (const [key, { json, earlier }] of ownWrites.value) {
+      if (earlier.size === 0 && problem.value === undefined) continue;
       if (json === undefined) all.delete(key);
       else all.set(key, json);
     }
@@ -67,12 +65,12 @@ export async function writeValue(
 ): Promise<void> {
   const url = urlOf(pathOf(key), { replaces: valueVersion(replaces) });
   const method = json === undefined ? 'DELETE' : 'PUT';
+  const pending = ownWrites.peek().get(key)?.earlier ?? [];
+  const earlier = new Set([...pending, streamed.peek()?.get(key), replaces]);
   const { value } = await change<JsonValue>({ method, url, body: json }, token);
-  const write = { json: json && JSON.stringify(value), isDue: false };
-  setOwnWrite(key, write);
-  setTimeout(() => {
-    if (ownWrites.value.get(key) === write) setOwnWrite(key, { ...write, isDue: true });
-  }, ECHO_MS);
+  const write = { json: json && JSON.stringify(value), earlier };
+  ownWrites.value = new Map(ownWrites.value).set(key, write);
+  catchUp();
 }
 
 /** Asks the node for a value that the stream may not have reported yet. */
@@ -104,18 +102,21 @@ export function followValues(): void {
 function follow(token: string, signal: AbortSignal): void {
   let all = new Map<string, string>();
   let isSynced = false;
+  /** The writes that were done before this stream began. */
+  let covered: ReadonlySet<OwnWrite> = new Set();
   let draw: number | undefined;
   const changed = (): void => {
     if (draw !== undefined) return;
     draw = window.setTimeout(() => {
       draw = undefined;
-      if (isSynced && !signal.aborted) streamed.value = new Map(all);
+      if (isSynced && !signal.aborted) publish(all);
     }, DRAW_MS);
   };
   const handlers = {
     // A new stream names no key that was deleted since the last one, so it starts from nothing.
     open: () => {
       all = new Map();
+      covered = new Set(ownWrites.peek().values());
       isSynced = false;
     },
     put: (data: string) => {
@@ -129,7 +130,7 @@ function follow(token: string, signal: AbortSignal): void {
     },
     synced: () => {
       isSynced = true;
-      streamed.value = new Map(all);
+      publish(all, covered);
       problem.value = undefined;
     },
     error: async () => {
@@ -142,8 +143,24 @@ function follow(token: string, signal: AbortSignal): void {
   readStream({ url: urlOf('kv-events'), token }, handlers, signal);
 }
 
-function setOwnWrite(key: string, write: OwnWrite): void {
-  ownWrites.value = new Map(ownWrites.value).set(key, write);
+function publish(all: ReadonlyMap<string, string>, covered?: ReadonlySet<OwnWrite>): void {
+  batch(() => {
+    streamed.value = new Map(all);
+    catchUp(covered);
+  });
+}
+
+/** Notes the writes that the stream has reached: it reports their version, or one that was not there before. */
+function catchUp(covered?: ReadonlySet<OwnWrite>): void {
+  const texts = streamed.peek();
+  if (texts === undefined) return;
+  ownWrites.value = new Map(
+    [...ownWrites.peek()].map(([key, write]) => {
+      const json = texts.get(key);
+      const lags = json !== write.json && write.earlier.has(json) && !covered?.has(write);
+      return [key, lags ? write : { json: write.json, earlier: new Set() }];
+    }),
+  );
 }
 
 function pathOf(key: string): string {
