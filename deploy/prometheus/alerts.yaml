@@ -138,7 +138,7 @@ groups:
           runbook_url: docs/guides/runbooks.md#mlclustertoolarge
 
       - alert: MlRingInstanceUnhealthy
-        expr: max by (job, name) (pyroscope_ring_members{job=~"ml-server.*", state="Unhealthy"}) > 0
+        expr: max by (job, name) (pyroscope_ring_members{job=~"ml-server.*", state="Unhealthy"} or ml_ring_crashed_instances) > 0
         for: 5m
         labels:
           severity: warning

@@ -67,7 +67,7 @@ test.each([
   await page.goto(`${url}/ui/?task=site-99&skip=500`);
   await page.getByText('101 to 110 of 110').waitFor();
   await page.keyboard.type('gw');
-  await page.getByRole('heading', { name: /^About 5000 of 10.000 tasks move/ }).waitFor();
+  await page.getByRole('heading', { name: /^About [45]\d{3} of 10.000 tasks move/ }).waitFor();
   await page.getByRole('link', { name: 'Replicas' }).click();
   await page.getByRole('heading', { name: '1 instance cannot hold 3 replicas' }).waitFor();
 

@@ -72,7 +72,7 @@ const troubles: readonly Trouble[] = [
   },
   {
     when: 'a machine has failed, and the ring has forgotten its instance',
-    alerts: ['MlRolloutStuck'],
+    alerts: ['MlRingInstanceUnhealthy', 'MlRolloutStuck'],
     breakIt: ({ cluster, members: [, , , d], targets }) => {
       cluster.network.kill(d.ip);
       targets.delete('d');

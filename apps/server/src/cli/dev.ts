@@ -1,4 +1,5 @@
-import { relative } from 'node:path';
+import { tmpdir } from 'node:os';
+import { join, relative } from 'node:path';
 import { stdout } from 'node:process';
 import { resolveConfig } from '@ml/config/internal';
 import { StaticResolver } from '@ml/dns-discovery/testing';
@@ -139,6 +140,7 @@ function addCommand(nodes: readonly DevNode[], httpPort: number): string {
     `-memberlist.nodename=${name}`,
     `-ring.instance-id=${name}`,
     `-ring.replication-factor=${replicasOf(nodes.length)}`,
+    `-values.file-path=${join(tmpdir(), `ml-${name}-${process.pid}.values`)}`,
     `-memberlist.bind-addr=${LOOPBACK}`,
     '-memberlist.bind-port=0',
     `-server.http-listen-address=${LOOPBACK}`,

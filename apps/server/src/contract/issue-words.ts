@@ -42,7 +42,7 @@ export function issueLine(issue: Issue, list: (ids: readonly string[]) => string
 }
 
 /** Why, in a sentence or two. `detail` describes a single instance. */
-export function issueCause({ kind, ids, detail }: Issue): string {
+export function issueCause({ kind, ids, crashed, detail }: Issue): string {
   if (ids.length < 2) return detail;
   switch (kind) {
     case 'gone':
@@ -52,7 +52,9 @@ export function issueCause({ kind, ids, detail }: Issue): string {
     case 'silent':
       return 'Gossip knows no members of their names.';
     case 'missing':
-      return 'They have left the ring, and have not returned.';
+      return crashed
+        ? 'They have crashed or are cut off, and the ring has dropped their entries.'
+        : 'They have left the ring, and have not returned.';
     case 'suspected':
       return 'They do not answer gossip. Live ones can still refute the suspicion.';
     case 'unconfirmed':
@@ -68,7 +70,7 @@ export function issueCause({ kind, ids, detail }: Issue): string {
 }
 
 /** What to do about it. An `action` on the same instances knows the whole cluster, and wins. */
-export function issueAdvice({ kind, ids }: Issue, action?: Action): string {
+export function issueAdvice({ kind, ids, crashed, starting }: Issue, action?: Action): string {
   if (action?.ids.some((id) => ids.includes(id)))
     return [action, ...(action.further ?? [])]
       .flatMap(({ text, command }) => (command ? [text, command] : text))
@@ -80,10 +82,14 @@ export function issueAdvice({ kind, ids }: Issue, action?: Action): string {
         ? 'Restart it if it stopped: it keeps its tokens. Forget it only if it never returns.'
         : 'Look first at what they share, such as a machine. Forget them only if none will return.';
     case 'stuck':
+      if (starting)
+        return 'Wait for the start to finish, and restart nothing meanwhile. The log shows its progress.';
       return `Read ${isOne ? 'its log, then restart it' : 'their logs, then restart them'}. Forgetting would not help.`;
     case 'silent':
       return `Check whether ${isOne ? 'its process still runs' : 'their processes still run'}. Forget ${isOne ? 'it' : 'them'} only if not.`;
     case 'missing':
+      if (crashed)
+        return `Start ${isOne ? 'it again, or a replacement' : 'them again, or replacements'}. If the ring is meant to be smaller, run ml-server ring forget with ${isOne ? 'its name' : 'their names'}.`;
       return `Restart nothing else until ${isOne ? 'it is' : 'they are'} back. After a scale-down, run ml-server ring forget with ${isOne ? 'its name' : 'their names'}.`;
     case 'suspected':
       return 'Wait, and restart nothing else until this is decided.';

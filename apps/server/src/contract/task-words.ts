@@ -10,11 +10,14 @@ export function taskCount(states: TasksView['states']): number {
 export function tasksHeadline({
   states,
   workers,
+  down = [],
   duplicateKeys,
   unassignedKeys,
 }: TasksView): string {
   const unknown = workers.filter((worker) => worker.states === undefined).length;
   const dead = workers.filter((worker) => worker.dead).length;
+  const missing = down.filter((id) => workers.every((worker) => worker.id !== id)).length;
+  if (workers.length === 0) return 'No worker runs';
   if (unknown === workers.length) return 'No worker answers';
   return [
     `${count(taskCount(states), 'task')} on ${count(workers.length - unknown - dead, 'worker')}`,
@@ -25,6 +28,7 @@ export function tasksHeadline({
     unassignedKeys && `${count(unassignedKeys, 'key')} without a task`,
     unknown && `${count(unknown, 'worker')} unknown`,
     dead && `${count(dead, 'worker')} dead`,
+    missing && `${count(missing, 'worker')} missing`,
   ]
     .filter(Boolean)
     .join(', ');
@@ -33,12 +37,17 @@ export function tasksHeadline({
 export function tasksVerdict({
   states,
   workers,
+  down = [],
   duplicateKeys,
   unassignedKeys,
-}: TasksView): 'Failing' | 'Unknown' | 'Overlapping' | 'Moving' | 'Healthy' {
+  hasTasks,
+  notJoined,
+}: TasksView): 'Failing' | 'Unknown' | 'Overlapping' | 'Degraded' | 'Moving' | 'Healthy' {
+  if (hasTasks && workers.length === 0 && notJoined === undefined) return 'Failing';
   if (states['failing'] || states['unserved'] || unassignedKeys) return 'Failing';
   if (unassignedKeys === undefined || workers.length === 0) return 'Unknown';
   if (duplicateKeys > 0) return 'Overlapping';
+  if (down.length > 0) return 'Degraded';
   return states['waiting'] || states['stopping'] ? 'Moving' : 'Healthy';
 }
 

@@ -60,7 +60,7 @@ export function examineCluster(nodes: readonly NodeView[]): Diagnosis {
         sharedIdProblem(nodes) ??
         unregisteredProblem(nodes) ??
         addressProblem(nodes) ??
-        issueProblem(nodes, ['address', 'gone', 'stuck', 'silent', 'suspected']),
+        issueProblem(nodes, ['address', 'gone', 'missing', 'stuck', 'silent', 'suspected']),
     },
   ];
   const checks = looks.map(
@@ -148,7 +148,7 @@ function issueProblem(
         .map((one) => issueLine(one, listOf))
         .filter((other) => other !== title);
       const also = others.length > 0 ? `. Also: ${listOf(others, '; ')}` : '';
-      const cause = `${cluster.self} reports: ${title}. ${issueCause(worst).replace(/\.$/, '')}${also}`;
+      const cause = `${cluster.instance ?? cluster.self} reports: ${title}. ${issueCause(worst).replace(/\.$/, '')}${also}`;
       return { type: kind, cause, fix: issueAdvice(worst, cluster.action) };
     }
   }

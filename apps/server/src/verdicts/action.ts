@@ -262,7 +262,7 @@ function adviceOn(situation: Situation, issue: Issue): Action {
   const { kind, ids } = issue;
   // The advice on a missing instance also covers a scale-down, which an action has as its second step.
   const text =
-    kind === 'missing' && holdsData(situation.snapshot)
+    kind === 'missing' && !issue.crashed && holdsData(situation.snapshot)
       ? `Find out what keeps ${named(ids)} from returning, and restart nothing else meanwhile.`
       : `${ids.length > 0 ? `${named(ids)}: ` : ''}${issueAdvice(issue)}`;
   if (kind === 'stuck') return podAction(situation, text, 'log', ids);

@@ -6,8 +6,8 @@ import { availabilityOf, certainlyFails, fails, isBlind } from './availability.t
 import { causesOf } from './causes.ts';
 import { issuesOf } from './issues.ts';
 import { healthyOf, judgeKeys, judgePartitions, judgeSpare, shareOf } from './judgement.ts';
+import { probedRestarts, refusalWords } from './probed-restarts.ts';
 import { productView } from './product-view.ts';
-import { Restarts } from './restart.ts';
 import { conflictOf, productFails, unreadable } from './ring-words.ts';
 import { assumptionsOf, assumptionText, settingsOf } from './settings-view.ts';
 import { allRings, type ClusterSnapshot, countHealthy } from './snapshot.ts';
@@ -138,7 +138,7 @@ function safeToRestart(
   rings: readonly ClusterSnapshot[],
   product: ProductView,
 ): ClusterView['safeToRestart'] {
-  const restarts = new Restarts(snapshot, rings);
+  const restarts = probedRestarts(snapshot, rings);
   const { lostWithout, lostWithoutZone } = judgeKeys(snapshot.judged, snapshot.mayBeDown);
   const { inspection } = snapshot.observed;
   const losses =
@@ -146,9 +146,12 @@ function safeToRestart(
       ? inspection.zones.map(lostWithoutZone)
       : inspection.instances.map(({ id }) => lostWithout(id));
   const otherwiseLost = shareOf(Math.max(0, ...losses));
-  const safe = healthyOf(snapshot.judged, snapshot.isDown).filter(({ id }) => restarts.allows(id));
+  const healthy = healthyOf(snapshot.judged, snapshot.isDown);
+  const safe = healthy.filter(({ id }) => restarts.allows(id));
+  const [first] = safe.length === 0 ? healthy : [];
+  const reason = first && refusalWords(restarts.refusalOf({ ids: [first.id] }), snapshot);
   const mayFail = conflictOf(product) !== undefined && !productFails(product);
   const unknown =
     restarts.unknown?.reason ?? (mayFail ? 'requests may be failing already' : undefined);
-  return { zones: restarts.zones(), instances: safe.length, unknown, otherwiseLost };
+  return { zones: restarts.zones(), instances: safe.length, unknown, reason, otherwiseLost };
 }

@@ -3,14 +3,14 @@ import { forgetBlockedReason } from './forgetting.ts';
 import { instanceIssue } from './issues.ts';
 import { judgeKeys, shareOf } from './judgement.ts';
 import { memberView } from './member-view.ts';
-import { Restarts } from './restart.ts';
+import { probedRestarts } from './probed-restarts.ts';
 import { allRings, type ClusterSnapshot, isHealthy } from './snapshot.ts';
 
 /** The answer of `/instances`. */
 export function instanceViews(snapshot: ClusterSnapshot): readonly InstanceView[] {
   const { inspection, unixMs } = snapshot.observed;
   const { holds, lostWithout } = judgeKeys(snapshot.judged, snapshot.isDown);
-  const restarts = new Restarts(snapshot, allRings(snapshot));
+  const restarts = probedRestarts(snapshot, allRings(snapshot));
   return inspection.instances.map((instance, position) => ({
     id: instance.id,
     zone: instance.zone,

@@ -9,6 +9,7 @@ import {
   toldRing,
 } from '../member/shared-settings.ts';
 import type { Departure } from '../watch/departures.ts';
+import type { MemberSnapshot } from '../watch/member-snapshots.ts';
 import { sentence } from './ring-words.ts';
 import type { ClusterSnapshot } from './snapshot.ts';
 import { missingOf } from './unavailable.ts';
@@ -17,6 +18,8 @@ import { missingOf } from './unavailable.ts';
 const SAME_TIME_MS = 60_000;
 /** A member that refuted several suspicions in this time runs, but does not answer as it should. */
 const SUSPICION_LOOKBACK_MS = 600_000;
+/** A process may take this long to register, as when it replays its data. */
+const START_MS = 600_000;
 
 const ORDER = [
   'alone',
@@ -42,8 +45,12 @@ export function issuesOf(snapshot: ClusterSnapshot): readonly Issue[] {
   const groups: Issue[] = [];
   for (const issue of single) {
     const at = groups.findLastIndex(
-      ({ kind, zone, since }) =>
-        kind === issue.kind && zone === issue.zone && issue.since - since <= SAME_TIME_MS,
+      ({ kind, crashed, starting, zone, since }) =>
+        kind === issue.kind &&
+        crashed === issue.crashed &&
+        starting === issue.starting &&
+        zone === issue.zone &&
+        issue.since - since <= SAME_TIME_MS,
     );
     const group = groups[at];
     if (group === undefined) {
@@ -68,9 +75,12 @@ export function issuesOf(snapshot: ClusterSnapshot): readonly Issue[] {
   ].sort((a, b) => ORDER.indexOf(a.kind) - ORDER.indexOf(b.kind) || b.ids.length - a.ids.length);
 }
 
-function missingIssue({ id, zone, unixMs }: Departure): Issue {
-  const detail = 'It has left the ring, and has not returned.';
-  return { kind: 'missing', ids: [id], zone, since: unixMs, confirmedBy: [], detail };
+function missingIssue({ id, zone, unixMs, crashedUnixMs }: Departure): Issue {
+  const common = { kind: 'missing', ids: [id], zone, confirmedBy: [] } as const;
+  if (crashedUnixMs === undefined)
+    return { ...common, since: unixMs, detail: 'It has left the ring, and has not returned.' };
+  const detail = 'It has crashed or is cut off, and the ring has dropped its entry.';
+  return { ...common, since: crashedUnixMs, crashed: true, detail };
 }
 
 /** What is wrong with the instance at a position of the ring. */
@@ -83,7 +93,9 @@ export function instanceIssue(snapshot: ClusterSnapshot, position: number): Issu
   if (isFresh && !snapshot.mayBeDown(id)) return undefined;
   const silentSince = heartbeatUnixS * 1000 + snapshot.ring.rules.timeoutMs.value;
   const member = snapshot.members.get(id);
-  const common = { ids: [id], zone, confirmedBy: member?.confirmedBy ?? [] };
+  const nameOf = (name: string): string => snapshot.watch.instanceNames.of(name);
+  const accuser = member?.accuser && nameOf(member.accuser);
+  const common = { ids: [id], zone, confirmedBy: (member?.confirmedBy ?? []).map(nameOf) };
   // Each later stage of a crash keeps the time of its first sign.
   const goneSince = (stageUnixMs: number): number =>
     Math.min(stageUnixMs, Math.max(heartbeatUnixS * 1000, member?.troubledUnixMs ?? stageUnixMs));
@@ -109,6 +121,10 @@ export function instanceIssue(snapshot: ClusterSnapshot, position: number): Issu
     const detail = 'Gossip knows no member of its name.';
     return { ...common, kind: 'silent', since: isFresh ? lastHeartbeat : silentSince, detail };
   }
+  if (isStarting(snapshot, member, heartbeatUnixS)) {
+    const detail = 'A new process has joined gossip, but has not registered in the ring yet.';
+    return { ...common, kind: 'stuck', since: silentSince, starting: true, detail };
+  }
   if (member.state === 'alive') {
     const detail = 'Gossip still reaches it: its process runs.';
     return { ...common, kind: 'stuck', since: silentSince, detail };
@@ -122,18 +138,35 @@ export function instanceIssue(snapshot: ClusterSnapshot, position: number): Issu
         ? `It does not answer gossip at ${formatAddress(member.member.address)}. If it is alive and can be reached there, it can still refute the suspicion.`
         : `It does not answer gossip, but refuted ${refuted} suspicions in the last ten minutes. So it runs: look at its load, and whether others can reach it at ${formatAddress(member.member.address)}.`;
     const since = member.sinceUnixMs ?? unixMs;
-    return { ...common, kind: 'suspected', since, accuser: member.accuser, detail };
+    return { ...common, kind: 'suspected', since, accuser, detail };
   }
   return {
     ...common,
     kind: 'gone',
     since: goneSince(member.sinceUnixMs ?? silentSince),
-    accuser: member.accuser,
+    accuser,
     detail:
       member.state === 'left'
         ? 'Its member has left the cluster, but its entry is still in the ring.'
         : `Gossip does not reach it: its member ${member.member.name} is ${member.state}.`,
   };
+}
+
+/** Whether a member has recently followed an earlier process of its instance. */
+function isStarting(
+  { everyone, observed, watch }: ClusterSnapshot,
+  { member, state, sinceUnixMs = 0 }: MemberSnapshot,
+  heartbeatUnixS: number,
+): boolean {
+  if (
+    state !== 'alive' ||
+    sinceUnixMs < Math.max(heartbeatUnixS * 1000, observed.unixMs - START_MS)
+  )
+    return false;
+  const names = watch.instanceNames;
+  return everyone.some(
+    (one) => one.member !== member && names.of(one.member.name) === names.of(member.name),
+  );
 }
 
 /** Live instances with one address: all requests for them reach one process. */

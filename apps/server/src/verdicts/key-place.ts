@@ -70,6 +70,7 @@ const ADDED_BY_INGESTERS = /^__(profile_type|type|unit|period_type|period_unit|s
 /**
  * A Pyroscope series as its distributor hashes it, from the labels that a query shows. `__delta__` is hashed but never
  * stored. `/ingest` and OTLP set it to false, and leave a label that tells; other clients may set it too.
+ * @throws {ProblemError} for a selector without a profile type, which cannot have all labels of a series
  */
 export function pyroscopeSeries(text: string): { readonly key: string; readonly note?: string } {
   const given = text.includes('{') ? labelsOf(text) : undefined;
@@ -77,7 +78,12 @@ export function pyroscopeSeries(text: string): { readonly key: string; readonly 
   const labels = new Map(given.filter(([name]) => !ADDED_BY_INGESTERS.test(name)));
   // A selector begins with the profile type, whose first part is the name.
   const type = labels.get('__name__') ?? new Map(given).get('__profile_type__');
-  if (type !== undefined) labels.set('__name__', type.replace(/:.*"$/s, '"'));
+  if (type === undefined)
+    throw wrongKey(
+      text,
+      'a series with all its labels, __name__ included: fewer labels have another token',
+    );
+  labels.set('__name__', type.replace(/:.*"$/s, '"'));
   const isStated = /[{,]\s*__delta__\s*=/.test(text);
   const isSet = labels.has('pyroscope_spy') || labels.has('__otel__');
   if (!isStated && isSet) labels.set('__delta__', '"false"');

@@ -10,7 +10,7 @@ import { recordVerdicts } from './record-verdicts.ts';
 import { causesIn } from './ring-words.ts';
 import { assumptionsOf } from './settings-view.ts';
 import { type ClusterSnapshot, isHealthy, isPunctual, membersAt, snapshotOf } from './snapshot.ts';
-import { restartingOf } from './unavailable.ts';
+import { missingOf, restartingOf } from './unavailable.ts';
 
 /** The product is judged after each event, and at least at every fifth poll. The main ring also at the others, unless it is calm. */
 const PRODUCT_EVERY = 5;
@@ -48,6 +48,14 @@ const GAUGES: readonly VerdictGauge[] = [
     name: 'ml_ring_spare_instances',
     help: 'How many more instances of a ring can be lost, whichever they are, before writes or queries fail. Suspected and unconfirmed ones count as lost.',
     of: ({ judged, mayBeDown }) => judgeSpare(judged, mayBeDown),
+  },
+  {
+    name: 'ml_ring_crashed_instances',
+    help: 'Instances that a ring has dropped after a crash, and that have not returned, been replaced or been forgotten. Absent for a ring that holds no data.',
+    of: (snapshot) =>
+      holdsData(snapshot)
+        ? missingOf(snapshot).filter(({ crashedUnixMs }) => crashedUnixMs !== undefined).length
+        : undefined,
   },
   {
     name: 'ml_ring_settings_assumed',

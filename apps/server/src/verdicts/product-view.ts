@@ -182,7 +182,11 @@ function withHistory(
   const then = isNow ? history.periods.at(-1) : history.at(unixMs);
   if (isNow)
     return then?.state === view.state
-      ? { since: (history.outage ?? history.onset)?.from, ...view }
+      ? {
+          since: (history.outage ?? history.onset)?.from,
+          onAndOff: history.hasRelapsed || undefined,
+          ...view,
+        }
       : view;
   const wasInConflict = then?.causes.some(({ check }) => check !== undefined);
   if (then === undefined || (view.state === 'fail' && !wasInConflict)) return view;

@@ -14,7 +14,7 @@ import { checkRingless, type RinglessRequest } from './restart-ringless.ts';
 import { uncertaintyOf } from './restart-uncertainty.ts';
 import { named, sentence } from './ring-words.ts';
 import { allRings, type ClusterSnapshot } from './snapshot.ts';
-import { missingOf, type Unavailable } from './unavailable.ts';
+import { awaitedOf, type Unavailable } from './unavailable.ts';
 
 /** A new node learns of departures from their tombstones. It relies on this share of their lifetime. */
 const LOOKBACK_SHARE = 0.8;
@@ -127,7 +127,7 @@ function judge(
 
 function knows(snapshot: ClusterSnapshot, id: string): boolean {
   return (
-    snapshot.observed.inspection.desc.has(id) || missingOf(snapshot).some((one) => one.id === id)
+    snapshot.observed.inspection.desc.has(id) || awaitedOf(snapshot).some((one) => one.id === id)
   );
 }
 
@@ -135,7 +135,7 @@ function targetOf(snapshot: ClusterSnapshot, name: string): Target {
   if (knows(snapshot, name)) return { ids: [name] };
   const { ring, observed } = snapshot;
   const { instances, desc, zones } = observed.inspection;
-  const ids = [...instances, ...missingOf(snapshot)]
+  const ids = [...instances, ...awaitedOf(snapshot)]
     .filter(({ zone }) => zone === name)
     .map(({ id }) => id);
   const uncertainty = uncertaintyOf(snapshot);

@@ -85,6 +85,11 @@ export function productFails(product: ProductView | undefined): boolean {
   return product?.writes.state === 'fail' || product?.queries.state === 'fail';
 }
 
+/** Whether the present outage has had pauses in which requests worked. */
+export function isOnAndOff(product: ProductView | undefined): boolean {
+  return product?.writes.onAndOff === true || product?.queries.onAndOff === true;
+}
+
 /** Each reason with its parts: `the ring is empty (distributor)`. Of conflicts of one kind, the first stands for all. */
 export function reasonsOf(parts: readonly PartView[]): string {
   return [
@@ -344,8 +349,6 @@ export function replayCaveat({
   product,
 }: Pick<ClusterView, 'ring' | 'safeToRestart' | 'product'>): string | undefined {
   if (ring.product === undefined || safeToRestart.instances === 0) return undefined;
-  if (podWords(product).length > 0)
-    return 'That leaves out readiness: ml-server ring wait also considers the pods that are not ready.';
   if (product?.services !== undefined)
     return `That covers only the ring ${ring.name}: ml-server ring wait also checks readiness and other pods.`;
   return 'Gossip does not show whether a restarted instance still replays its data: ml-server ring wait checks that.';
@@ -360,7 +363,7 @@ export function safeText(
   instances: readonly InstanceView[],
   hint: string,
 ): string {
-  const { zones, instances: count, unknown } = safeToRestart;
+  const { zones, instances: count, unknown, reason } = safeToRestart;
   if (unknown !== undefined) return `unknown, because ${unknown}`;
   if (zones.length === 1) return `only the zone ${zones[0]}`;
   if (zones.length > 1) return `any one zone of ${zones.join(', ')}`;
@@ -372,5 +375,6 @@ export function safeText(
   if (ids.length > 0) return `any one of ${ids.slice(0, MAX_SAFE_NAMED).join(', ')}${more}`;
   const isDown =
     instances.some((one) => one.safeToRestart) || issues.some(({ kind }) => kind === 'missing');
-  return isDown ? 'only what is down' : 'nothing';
+  if (isDown) return 'only what is down';
+  return reason === undefined ? 'nothing' : `nothing, because ${reason}`;
 }

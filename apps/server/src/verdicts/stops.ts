@@ -62,7 +62,10 @@ function stopOf(
   const { state, probe, sinceUnixMs } = member ?? {};
   if (state === 'alive' && probe?.answer === 200) return undefined;
   const departure = ring.departures.missing.find((one) => one.id === id);
-  if (departure !== undefined) return { id, unixMs: departure.unixMs, isGraceful: true };
+  if (departure !== undefined) {
+    const { unixMs, crashedUnixMs } = departure;
+    return { id, unixMs: crashedUnixMs ?? unixMs, isGraceful: crashedUnixMs === undefined };
+  }
   const entry = ring.stored.get(id);
   const silentUnixMs = typeof probe?.answer === 'string' ? probe.sinceUnixMs : undefined;
   return {

@@ -18,7 +18,7 @@ export function summarize(
     readonly hasAnswered: boolean;
     readonly hasExpired: boolean;
   }[],
-): Omit<TasksView, 'at' | 'hasTasks'> {
+): Omit<TasksView, 'at' | 'hasTasks' | 'down'> {
   const calls = [...groupBy(reports, ({ call }) => call).values()].map(summarizeCall);
   const urgency = ({ duplicate, state }: TaskView): number =>
     duplicate ? URGENCY.length : URGENCY.indexOf(state);

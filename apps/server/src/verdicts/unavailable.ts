@@ -4,6 +4,7 @@ import type { ClusterWatch } from '../watch/cluster-watch.ts';
 import { type Departure, ORDINAL } from '../watch/departures.ts';
 import type { RingWatch } from '../watch/ring-watch.ts';
 import { forgetBlockedReason } from './forgetting.ts';
+import { holdsData } from './needs.ts';
 import { type ClusterSnapshot, isOverdue } from './snapshot.ts';
 
 /** An instance that cannot be relied on for the length of a restart. */
@@ -19,24 +20,40 @@ export interface Unavailable {
   readonly hasStopped: boolean;
 }
 
-/** The instances that have left a ring, and have neither returned nor been forgotten. */
-export function missingOf({ ring, observed }: ClusterSnapshot): readonly Departure[] {
+type Absent = Pick<Departure, 'id' | 'zone'> & Partial<Departure>;
+
+/** An instance that has left gracefully and is not back after this time was scaled down, unless it holds a product's data. */
+const RESTART_MS = 180_000;
+
+/** The instances that the restart gate waits for: they are out of their ring, and were neither replaced nor forgotten. */
+export function awaitedOf({ ring, observed }: ClusterSnapshot): readonly Departure[] {
   const excluded = ring.rules.excludedZones.value;
   return ring.departures.missing.filter(
     ({ zone, unixMs }) => !excluded.includes(zone) && (observed.isNow || unixMs <= observed.unixMs),
   );
 }
 
+/** The awaited instances that need attention. The console, the commands and the metrics all take them from here. */
+export function missingOf(snapshot: ClusterSnapshot): readonly Departure[] {
+  const mustReturn = snapshot.ring.rules.product !== undefined && holdsData(snapshot);
+  return awaitedOf(snapshot).filter(
+    ({ unixMs, crashedUnixMs }) =>
+      mustReturn || crashedUnixMs !== undefined || snapshot.observed.unixMs - unixMs < RESTART_MS,
+  );
+}
+
 /** The instances that are between the stop and the end of their restart, if it is one. */
 export function restartingOf(snapshot: ClusterSnapshot): readonly string[] {
   const moving = snapshot.observed.inspection.instances.filter(({ state }) => state !== 'ACTIVE');
-  return [...missingOf(snapshot), ...moving].map(({ id }) => id);
+  // A StatefulSet's stuck rollout looks like its scale-down, and may have no other alert.
+  const numbered = awaitedOf(snapshot).filter(({ id }) => ORDINAL.test(id));
+  return [...new Set([...missingOf(snapshot), ...numbered, ...moving].map(({ id }) => id))];
 }
 
 /** The unavailable instances of a ring, by gossip. */
 export function unavailableOf(
   snapshot: ClusterSnapshot,
-  missing: readonly Pick<Departure, 'id' | 'zone'>[] = missingOf(snapshot),
+  missing: readonly Absent[] = missingOf(snapshot),
 ): readonly Unavailable[] {
   const { ring, observed } = snapshot;
   return [
@@ -51,11 +68,9 @@ export function unavailableOf(
   ];
 }
 
-export function asUnavailable(
-  ring: RingWatch,
-  { id, zone }: Pick<Departure, 'id' | 'zone'>,
-): Unavailable {
-  return { ring, id, zone, trouble: 'left the ring', isMissing: true, hasStopped: false };
+export function asUnavailable(ring: RingWatch, { id, zone, crashedUnixMs }: Absent): Unavailable {
+  const trouble = crashedUnixMs === undefined ? 'left the ring' : 'has crashed';
+  return { ring, id, zone, trouble, isMissing: true, hasStopped: false };
 }
 
 function troubleOf(

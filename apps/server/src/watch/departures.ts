@@ -1,17 +1,26 @@
 import { InstanceDesc, RingDesc } from '@ml/ring/model';
 import { BoundedMap } from '@ml/runtime/internal';
+import { canReplace, SURGE_MS } from './succession.ts';
 
-/** An instance that has left its ring. */
+/** An instance that is no longer in its ring. */
 export interface Departure {
   readonly id: string;
   readonly zone: string;
+  /** When its entry was removed. */
   readonly unixMs: number;
+  /** Its last heartbeat, if it fell silent and others removed its entry. Undefined if it left gracefully. */
+  readonly crashedUnixMs: number | undefined;
+}
+
+/** The end of the wait for a crashed instance that has not returned. */
+export interface Settlement {
+  readonly id: string;
+  /** Undefined if an operator has forgotten the instance. */
+  readonly successor: string | undefined;
 }
 
 /** Names that are remembered in each of the lists. */
 const MAX_REMEMBERED = 1000;
-/** A Deployment starts a new pod up to this long before the old one stops. */
-const SURGE_MS = 120_000;
 /** Instances that register within this time of each other were started together, so neither is the other's successor. */
 const SAME_START_MS = 30_000;
 /** The address in the tombstone of an instance that an operator has forgotten. Readers of a ring skip tombstones. */
@@ -43,6 +52,7 @@ export class Departures {
   #seen: RingDesc = RingDesc.empty;
   /** Most changes of a ring are heartbeats, which replace nobody. */
   #hasChanged: boolean = false;
+  readonly #settlements: Settlement[] = [];
 
   /** The earliest first. */
   get missing(): readonly Departure[] {
@@ -54,8 +64,16 @@ export class Departures {
     return this.#settled.has(id);
   }
 
-  /** Records the ring as the store has it, with its tombstones. */
-  see(stored: RingDesc, unixMs: number): void {
+  /** The settlements since the last call. */
+  takeSettlements(): readonly Settlement[] {
+    return this.#settlements.splice(0);
+  }
+
+  /**
+   * Records the ring as the store has it, with its tombstones.
+   * @param wasSilent whether the heartbeat of an instance had expired before this change
+   */
+  see(stored: RingDesc, unixMs: number, wasSilent: (id: string) => boolean): void {
     const before = this.#seen;
     if (stored === before) return;
     this.#seen = stored;
@@ -64,15 +82,17 @@ export class Departures {
       const old = before.get(entry.id);
       if (!entry.isLeft) {
         if (old?.isLeft !== false) this.#arrive(entry, before.size === 0 ? 0 : unixMs);
-      } else if (entry.addr === FORGOTTEN) this.#settle(entry.id, unixMs);
-      else if (old === undefined)
-        this.#depart(entry, Math.min(unixMs, entry.heartbeatUnixS * 1000));
-      else if (!old.isLeft) this.#depart(old, unixMs);
+        continue;
+      }
+      if (old === undefined)
+        this.#depart(entry, Math.min(unixMs, entry.heartbeatUnixS * 1000), false);
+      else if (!old.isLeft) this.#depart(old, unixMs, wasSilent(old.id));
+      if (entry.addr === FORGOTTEN) this.#settle(entry.id, unixMs);
     }
     // Without a tombstone: the key was deleted, or this node was cut off for longer than tombstones last.
     for (const [at, old] of before.instances.entries()) {
       if (stored.instances[at] !== old && !old.isLeft && !stored.has(old.id))
-        this.#depart(old, unixMs);
+        this.#depart(old, unixMs, wasSilent(old.id));
     }
     if (this.#hasChanged) this.#replace(unixMs);
   }
@@ -84,29 +104,45 @@ export class Departures {
     if (!hasReturned) this.#newcomers.set(id, registeredUnixS * 1000 || seenUnixMs);
   }
 
-  #depart({ id, zone, heartbeatUnixS, registeredUnixS }: InstanceDesc, unixMs: number): void {
+  #depart(instance: InstanceDesc, unixMs: number, wasSilent: boolean): void {
+    const { id, zone, state, heartbeatUnixS, registeredUnixS } = instance;
     this.#hasChanged = true;
     this.#newcomers.delete(id);
+    if (this.#settled.has(id)) return;
     const lastSeenUnixMs = Math.min(unixMs, heartbeatUnixS * 1000);
+    const crashedUnixMs = wasSilent && state !== 'LEAVING' ? lastSeenUnixMs : undefined;
     // Registrations have whole seconds, and the one of a successor can be in the second of the departure.
-    const afterStart = Math.min(registeredUnixS * 1000 + SAME_START_MS, unixMs - 999);
+    const afterStart = Math.min(
+      registeredUnixS * 1000 + SAME_START_MS,
+      crashedUnixMs ?? unixMs - 999,
+    );
     const successorsFromUnixMs = Math.max(lastSeenUnixMs - SURGE_MS, afterStart);
-    if (!this.#settled.has(id)) this.#missing.set(id, { id, zone, unixMs, successorsFromUnixMs });
+    this.#missing.set(id, { id, zone, unixMs, crashedUnixMs, successorsFromUnixMs });
   }
 
-  #settle(id: string, unixMs: number): void {
+  #settle(id: string, unixMs: number, successor?: string): void {
+    if (this.#missing.get(id)?.crashedUnixMs !== undefined)
+      this.#settlements.push({ id, successor });
     this.#missing.delete(id);
     this.#settled.set(id, unixMs);
   }
 
   #replace(unixMs: number): void {
     this.#hasChanged = false;
-    for (const { id, successorsFromUnixMs } of this.#missing.values()) {
+    // The latest first: an instance that restarts under a new name must not hide an earlier crash.
+    for (const departure of [...this.#missing.values()].reverse()) {
+      const { id, crashedUnixMs, successorsFromUnixMs } = departure;
       if (ORDINAL.test(id)) continue;
-      const successor = [...this.#newcomers].find(([, at]) => at >= successorsFromUnixMs);
+      const [successor] =
+        [...this.#newcomers].find(
+          ([name, startedUnixMs]) =>
+            startedUnixMs >= successorsFromUnixMs &&
+            (crashedUnixMs === undefined ||
+              canReplace({ name, startedUnixMs }, { name: id, lastSeenUnixMs: crashedUnixMs })),
+        ) ?? [];
       if (successor === undefined) continue;
-      this.#newcomers.delete(successor[0]);
-      this.#settle(id, unixMs);
+      this.#newcomers.delete(successor);
+      this.#settle(id, unixMs, successor);
     }
   }
 }

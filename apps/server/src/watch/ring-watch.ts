@@ -120,7 +120,10 @@ export class RingWatch {
 
   /** Records the value of the ring in the store, which has tombstones. */
   see(value: RingDesc, unixMs: number): void {
-    this.departures.see(value, unixMs);
+    this.departures.see(value, unixMs, (id) => {
+      const position = this.#now.desc.positionOf(id);
+      return position >= 0 && !this.#now.isFresh(position, unixMs);
+    });
     const desc = value.removeTombstones(undefined).value;
     if (desc === this.#seen) return;
     this.#seen = desc;

@@ -1,4 +1,5 @@
 import type { JournalEntry } from '@ml/kv';
+import type { Settlement } from './departures.ts';
 import type { RingWatch } from './ring-watch.ts';
 
 /** Instances whose silence gets an entry of its own in the journal; the others share one. */
@@ -34,4 +35,15 @@ export function silenceEntries(
     ...entries.slice(0, MAX_SINGLE),
     { unixMs, kind: 'instanceUnhealthy', subject: '', text, ring: name },
   ];
+}
+
+/** Says that a crashed instance is no longer missing. */
+export function settlementEntry(
+  ring: string,
+  { id, successor }: Settlement,
+  unixMs: number,
+): JournalEntry {
+  const why = successor === undefined ? 'it was forgotten' : `${successor} has replaced it`;
+  const text = `${id} is no longer missing: ${why}`;
+  return { unixMs, kind: 'instanceSettled', subject: id, text, ring, state: 'LEFT' };
 }

@@ -33,6 +33,11 @@ export class VerdictHistory {
       : undefined;
   }
 
+  /** Whether requests have worked for a while within the present outage. */
+  get hasRelapsed(): boolean {
+    return this.onset?.state === 'fail' && this.outage !== this.onset;
+  }
+
   /** Ends the present period, and begins another. */
   add(period: VerdictPeriod, entry: JournalEntry | undefined): void {
     if (entry !== undefined) this.#entries.push(entry);

@@ -10,10 +10,12 @@ import type { Member } from './member-snapshots.ts';
 import { type RingRules, rulesOf } from './ring-rules.ts';
 import { RingWatch } from './ring-watch.ts';
 import { type KnownRing, knownRings, ringIn, ringNamed, storedRing } from './rings.ts';
-import { silenceEntries } from './silence.ts';
+import { settlementEntry, silenceEntries } from './silence.ts';
 
 /** Rings that are watched: the configured ones, then those in the store, by key. */
 const MAX_RINGS = 20;
+/** An entry of the journal that is at most this old belongs to the change that is just being seen. */
+const SAME_CHANGE_MS = 250;
 
 interface Surroundings {
   readonly knowledge: RingKnowledge;
@@ -34,6 +36,8 @@ export class WatchedRings {
   readonly #observed = new Set<string>();
   /** The key of the ring in which the product's data was first seen to go. */
   #dataKey: string | undefined;
+  /** The length of the journal at the last change of a ring. */
+  #journaled = 0;
 
   constructor(member: ClusterMember, watch: Surroundings) {
     this.#member = member;
@@ -67,7 +71,7 @@ export class WatchedRings {
     const ring = this.#rings.get(key);
     if (ring === undefined) return;
     const { size } = ring.stored;
-    this.#see(ring, this.#now());
+    this.#see(ring, this.#changedAt(ring));
     if (ring.stored.size !== size) this.#review(ring);
   }
 
@@ -165,6 +169,18 @@ export class WatchedRings {
     // A joined ring writes into the journal by itself.
     if (hasHadInstances && !ring.isJoined && isJournaled(ring) && ring.stored !== before)
       journalChanges(journal, { name, before, after: ring.stored }, unixMs);
+    for (const settlement of ring.departures.takeSettlements())
+      if (isJournaled(ring)) journal.add(settlementEntry(name, settlement, unixMs));
+  }
+
+  /** A joined ring has written its change into the journal a moment ago. The ring's history must not date it later. */
+  #changedAt({ name }: RingWatch): number {
+    const { journal } = this.#member.kv;
+    const unixMs = this.#now();
+    if (journal.added === this.#journaled) return unixMs;
+    this.#journaled = journal.added;
+    const recent = journal.entries({ sinceUnixMs: unixMs - SAME_CHANGE_MS, untilUnixMs: unixMs });
+    return recent.find(({ ring }) => ring === name)?.unixMs ?? unixMs;
   }
 
   #now(): number {

@@ -207,6 +207,10 @@ test.each([
   expect([found.key, found.note !== undefined]).toEqual([key, isAssumed]);
 });
 
+test('a selector without a profile type is no series of Pyroscope', () => {
+  expect(() => pyroscopeSeries('{service_name="cart5"}')).toThrow('all its labels');
+});
+
 test('a read-only port shows no button that writes', async () => {
   await using cluster = await observed(pyroscope(), many('i', 1));
   const buttons = async () =>

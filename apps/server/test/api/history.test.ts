@@ -219,6 +219,7 @@ test('the OpenAPI document describes every path', async () => {
       '/safe-to-restart',
       '/forget',
       '/tasks',
+      '/tasks/forecast',
       '/product',
       '/journal',
       '/series',

@@ -157,6 +157,7 @@ test('a crash loop is one outage, whose action is the previous log; a later cras
   const [first, second, later] = views;
   expect(second.product.writes.since).toBe(first.product.writes.since);
   expect(second.failingSince.t).toBeLessThan(first.now);
+  expect(views.map(({ product }) => product.writes.onAndOff)).toEqual([undefined, true, undefined]);
   expect(later.product.writes.since).toBeGreaterThan(second.now);
   expect(views.map(({ action }) => action.command.includes('logs --previous'))).toEqual([
     false,

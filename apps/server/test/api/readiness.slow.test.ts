@@ -323,3 +323,24 @@ test('pods that have never answered are unknown, as when a sidecar accepts probe
   const { writes, queries } = await get(cluster, '/verdicts');
   expect([...writes, ...queries].map(({ state }) => state)).not.toContain('fail');
 });
+
+test('no other instance is safe to restart while one is not ready', async () => {
+  await using cluster = await ProductCluster.open(pyroscope());
+  await cluster.start(many('i', 4));
+  await cluster.observe();
+  await cluster.runFor(8000);
+  cluster.process('i-1').answer = 503;
+  await cluster.runFor(8000);
+  expect((await cluster.cli('ring show')).text).toContain('Safe to restart now: only i-1.');
+});
+
+test('an outage with a pause is told as on and off', () => {
+  const causes = [{ name: 'ingester', reason: 'it is down' }];
+  const writes = [
+    { from: 0, to: 210_000, state: 'fail', causes },
+    { from: 210_000, to: 261_000, state: 'work', causes: [] },
+    { from: 261_000, to: 286_000, state: 'fail', causes },
+    { from: 286_000, state: 'work', causes: [] },
+  ];
+  expect(lastOutage({ writes, queries: [] }, 300_000)).toContain('failed on and off for 4m 46s');
+});

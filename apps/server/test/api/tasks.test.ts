@@ -4,7 +4,8 @@ import { sleep } from '@ml/runtime';
 import { expect, test, vi } from 'vitest';
 import { ringTasks } from '../../src/cli/verbs/ring-tasks.ts';
 import { tasksSchema } from '../../src/contract/schema/tasks.ts';
-import { tasksHeadline } from '../../src/contract/task-words.ts';
+import { tasksHeadline, tasksVerdict } from '../../src/contract/task-words.ts';
+import { forecastWords } from '../../web/model/what-if.ts';
 import { SimCluster } from '../support/cluster.ts';
 import { host, pagesOf } from '../support/pages.ts';
 
@@ -51,7 +52,13 @@ async function fleet(run, names = ['a', 'b', 'c']) {
     const code = await ringTasks.run({ api, terminal: { write }, args: [search], options: {} });
     return { code, text: write.mock.calls[0][0] };
   };
-  return { runtime, network, observer, workers, request, ask, command };
+  const forecast = async (query) => {
+    await runtime.runFor(1100);
+    const url = '/api/v1/tasks/forecast';
+    const answer = app.inject({ url, query: { ...query, ring: 'w' }, headers: { host } });
+    return (await runtime.settle(answer.then())).json();
+  };
+  return { runtime, network, observer, workers, request, ask, command, forecast };
 }
 
 test('names the worker that runs each key, and leads with what fails', async () => {
@@ -182,4 +189,57 @@ test('says so if the console has not joined', async () => {
   const write = vi.fn();
   expect(await ringTasks.run({ api: { get }, terminal: { write }, args: [], options: {} })).toBe(4);
   expect(write.mock.calls[0][0]).toMatch(/has not joined.*lead to this node only/);
+});
+
+test.each([
+  [6, { balance: true, maxTasks: 2 }],
+  [6, { balance: true }],
+  [24, { balance: true, maxTasks: 12 }],
+  [24, { maxTasks: 9 }],
+  [24, {}],
+])('the forecast for %d keys with %j equals a real removal', async (size, options) => {
+  const task = (_, { signal }) => new Promise((end) => signal.addEventListener('abort', end));
+  const { runtime, ask, forecast, workers } = await fleet(({ ring }) =>
+    ring.runPerKey(KEYS.slice(0, size), task, options),
+  );
+  const before = new Map((await ask()).tasks.map(({ key, worker }) => [key, worker]));
+  const predicted = await forecast({ type: 'remove', id: 'a' });
+  await runtime.settle(workers[0].ring.leave());
+  await runtime.runFor(10_000);
+  const { tasks, states } = await ask();
+  const moved = tasks.filter(({ key, worker }) => before.get(key) !== worker).length;
+  const unserved = states.unserved ?? 0;
+  expect(predicted).toEqual({ workers: 2, tasks: size, moved, unserved, isExact: true });
+  expect(forecastWords({ type: 'remove' }, predicted).isBad).toBe(unserved > 0);
+});
+
+test('the forecast says "at least" while a worker is silent, and knows when none would be left', async () => {
+  const { ask, forecast, network, runtime, workers } = await fleet(
+    ({ ring }) => ring.runPerKey(KEYS, forever, { balance: true }),
+    ['a', 'b'],
+  );
+  const change = { type: 'remove', id: 'a' };
+  const headline = async () => forecastWords(change, await forecast(change)).headline;
+  await ask();
+  const { length } = workers[0].tasks.owned;
+  network.pause(workers[1].ip);
+  expect(await headline()).toBe(`At least ${length} of 24 tasks move to other workers`);
+  await runtime.runFor(70_000);
+  expect(await headline()).toBe('No worker would be left');
+  expect((await forecast({ type: 'remove', id: 'x' })).status).toBe(404);
+});
+
+test('dead workers leave the tasks degraded, also after the ring has dropped them', async () => {
+  const { runtime, ask, network, workers } = await fleet(({ ring }) =>
+    ring.runPerKey(KEYS, forever),
+  );
+  for (const { ip } of workers.slice(1)) network.kill(ip);
+  await runtime.runFor(70_000);
+  expect(tasksVerdict(await ask())).toBe('Degraded');
+  await runtime.runFor(400_000);
+  const view = await ask();
+  expect([tasksVerdict(view), tasksHeadline(view)]).toEqual([
+    'Degraded',
+    '24 tasks on 1 worker, 2 workers missing',
+  ]);
 });

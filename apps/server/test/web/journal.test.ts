@@ -105,6 +105,18 @@ describe('the journal', () => {
     expect(withoutRolling(entries).rest).toEqual(entries);
   });
 
+  test('shows a stop that made requests fail, although it follows a rolling restart', () => {
+    const rolled = ['a', 'b', 'c'].flatMap((id, i) => restart(i * 60_000, id));
+    const outage = [
+      entry(200_000, 'died', 'a', { state: 'gone' }),
+      ...restart(210_000, 'c'),
+      entry(211_000, 'verdictFail', 'writes'),
+      entry(241_000, 'verdictWork', 'writes'),
+    ];
+    const { rest, rolling } = withoutRolling(newestFirst([...rolled, ...outage]));
+    expect([rolling, rest]).toMatchObject([[{ to: 150_000 }], newestFirst(outage)]);
+  });
+
   /** As a node of a ring restarts. Its member has another name each time. */
   const restartOfNode = (t: number, id: string, hex: string): readonly JournalEntryView[] => [
     entry(t, 'instanceChanged', id, { ring: 'r', state: 'moving' }),

@@ -60,9 +60,18 @@ export async function readTokens(query: Query, signal?: AbortSignal): Promise<To
   return { version, ...decodeTokens(await response.arrayBuffer()) };
 }
 
+/** Saves an answer of the node as a file. A plain link would not send the token. */
+export async function download(path: string, name: string): Promise<void> {
+  const link = document.createElement('a');
+  link.href = URL.createObjectURL(await (await get(ROOT + path.slice(1))).blob());
+  link.download = name;
+  link.click();
+  URL.revokeObjectURL(link.href);
+}
+
 /** Keeps a token for all further requests, if the node takes it. */
 export async function unlock(token: string): Promise<void> {
-  await get(urlOf('status/config/diff'), undefined, token);
+  await get(urlOf('store'), undefined, token);
   adminToken.value = token;
 }
 

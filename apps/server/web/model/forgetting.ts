@@ -40,18 +40,22 @@ export function consequencesOf(
 ): readonly Consequence[] {
   const isMany = forgotten.length > 1;
   const it = isMany ? 'they' : 'it';
+  const isProduct = cluster.ring.product !== undefined;
+  const tokens = isProduct
+    ? `, with the old tokens if ${isMany ? 'they keep' : 'it keeps'} a tokens file`
+    : '';
   return [
     reachability(forgotten, cluster),
     ...(cluster.ring.strategy === 'list'
       ? []
       : [replicas(forgotten, { cluster, instances, plan })]),
-    ...(cluster.ring.strategy === 'list' || cluster.ring.takesWrites === false
+    ...(!isProduct || cluster.ring.strategy === 'list' || cluster.ring.takesWrites === false
       ? []
       : [leftovers(forgotten, cluster)]),
     {
       tone: 'ok',
       title: 'You can go back',
-      text: `Started again, ${it} register${isMany ? '' : 's'} anew, with the old tokens if ${isMany ? 'they keep' : 'it keeps'} a tokens file.`,
+      text: `Started again, ${it} register${isMany ? '' : 's'} anew${tokens}.`,
     },
   ];
 }

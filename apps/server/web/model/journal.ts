@@ -39,6 +39,7 @@ const PREDICATES: Readonly<Record<string, string>> = {
   instanceUnhealthy: 'unhealthy in the ring',
   instanceHealthy: 'healthy again',
   instanceLeft: 'left the ring',
+  instanceDropped: 'dropped from the ring while down',
   instanceForgotten: 'forgotten',
   keyDeleted: 'deleted',
 };
@@ -51,6 +52,7 @@ const TONES: Readonly<Record<string, Tone>> = {
   unreachable: 'bad',
   conflicted: 'bad',
   instanceUnhealthy: 'bad',
+  instanceDropped: 'bad',
   instanceHealthy: 'ok',
   verdictFail: 'bad',
   verdictUnknown: 'warn',
@@ -116,7 +118,7 @@ function lineOf(entries: Group): Line {
   if (predicate === undefined) {
     return { entries, subject: '', predicate: newest.text, by: undefined, note: newest.note ?? '' };
   }
-  const ids = [...new Set(entries.map(({ id }) => withoutSuffix(id)))];
+  const ids = [...new Set(entries.map(({ id }) => id))];
   const isOne = ids.length === 1;
   const [by, ...others] = new Set(entries.map((entry) => entry.by));
   const notes = [
@@ -184,16 +186,20 @@ export function withoutRolling(entries: readonly JournalEntryView[]): {
   for (const restart of restarts) {
     const run = runs.at(-1);
     const last = run?.at(-1);
-    if (run !== undefined && last !== undefined && restart.from - last.to <= ROLLING_MS) {
-      run.push(restart);
-    } else runs.push([restart]);
+    const isNext =
+      last !== undefined &&
+      restart.from - last.to <= ROLLING_MS &&
+      restart.failuresBefore === last.failuresBefore;
+    // A rollout restarts each instance once.
+    if (isNext && run?.every(({ id }) => id !== restart.id)) run.push(restart);
+    else runs.push([restart]);
   }
   const rolling = runs
-    .filter((run) => new Set(run.map(({ id }) => id)).size >= MIN_ROLLING)
+    .filter((run) => run.length >= MIN_ROLLING)
     .map((run) => ({
       from: run[0]?.from ?? 0,
       to: Math.max(...run.map(({ to }) => to)),
-      ids: [...new Set(run.map(({ id }) => id))],
+      ids: run.map(({ id }) => id),
       entries: run.flatMap((restart) => restart.entries).sort((a, b) => b.t - a.t),
     }));
   const taken = new Set(rolling.flatMap((one) => one.entries));
@@ -204,18 +210,27 @@ interface Restart {
   readonly id: string;
   readonly from: number;
   readonly to: number;
+  /** How many entries before it tell of a failure. */
+  readonly failuresBefore: number;
   readonly entries: readonly JournalEntryView[];
 }
 
-/** From leaving to healthy again, without a failure in between. Oldest first. */
+/** From leaving to healthy again, while nothing in the cluster fails. Oldest first. */
 function restartsOf(entries: readonly JournalEntryView[]): readonly Restart[] {
   const open = new Map<string, JournalEntryView[]>();
   const done: Restart[] = [];
+  const failingPaths = new Set<string>();
+  let failuresBefore = 0;
   for (const entry of entries.toReversed()) {
     const { t, kind, state, ring } = entry;
     const id = withoutSuffix(entry.id);
     const known = open.get(id);
-    if (TONES[kind] === 'bad' || TONES[kind] === 'warn') open.delete(id);
+    if (kind === 'verdictFail') failingPaths.add(id);
+    else if (kind.startsWith('verdict')) failingPaths.delete(id);
+    if (TONES[kind] === 'bad' || failingPaths.size > 0) {
+      failuresBefore += 1;
+      open.clear();
+    } else if (TONES[kind] === 'warn') open.delete(id);
     else if (known === undefined) {
       if (state === 'moving' || state === 'gone') open.set(id, [entry]);
     } else {
@@ -226,7 +241,8 @@ function restartsOf(entries: readonly JournalEntryView[]): readonly Restart[] {
       open.delete(id);
       // The first start is no restart.
       const [{ t: from, kind: begin } = entry] = known;
-      if (begin !== 'instanceJoined') done.push({ id, from, to: t, entries: known });
+      if (begin !== 'instanceJoined')
+        done.push({ id, from, to: t, failuresBefore, entries: known });
     }
   }
   return done.sort((a, b) => a.from - b.from);
@@ -250,7 +266,8 @@ export function troubleOver(entries: readonly JournalEntryView[]): readonly Trou
     const id = withoutSuffix(name);
     // A graceful leave or a forget does not count as unhealthy.
     const isOver: boolean =
-      state === 'ok' || ['left', 'instanceLeft', 'instanceForgotten'].includes(kind);
+      state === 'ok' ||
+      ['left', 'instanceLeft', 'instanceSettled', 'instanceForgotten'].includes(kind);
     if (isOver) states.delete(id);
     else states.set(id, state);
     const bad = [...states.values()].filter((one) => one === 'unhealthy' || one === 'gone').length;

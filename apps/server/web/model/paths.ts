@@ -151,11 +151,13 @@ export function lastOutage(verdicts: VerdictsView, now: number): string | undefi
     const end = periods.findLastIndex(({ state, to }) => state === 'fail' && to !== undefined);
     const start = periods.findLastIndex(({ state }, at) => at < end && state !== 'fail') + 1;
     const [first, to] = [outageStart(periods, start), periods[end]?.to];
-    return first === undefined || to === undefined ? [] : { path, first, to };
+    return first === undefined || to === undefined
+      ? []
+      : { path, first, to, hasRelapsed: first !== periods[start] };
   }).sort((a, b) => b.to - a.to);
   if (last === undefined) return undefined;
-  const { path, first, to } = last;
-  return `The last outage ended ${duration(now - to)} ago: ${path} failed for ${duration(to - first.from)}, because ${reasonsOf(first.causes)}.`;
+  const { path, first, to, hasRelapsed } = last;
+  return `The last outage ended ${duration(now - to)} ago: ${path} failed ${hasRelapsed ? 'on and off ' : ''}for ${duration(to - first.from)}, because ${reasonsOf(first.causes)}.`;
 }
 
 /** Whether a ring of a product is not its main one. Its page then leaves the verdict on the product to that of the main ring. */

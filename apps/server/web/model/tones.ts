@@ -6,6 +6,7 @@ export const TASK_TONES: Readonly<Record<ReturnType<typeof tasksVerdict>, Tone>>
   Failing: 'bad',
   Unknown: 'warn',
   Overlapping: 'warn',
+  Degraded: 'warn',
   Moving: 'move',
   Healthy: 'ok',
 };

@@ -187,9 +187,9 @@ function judge(cluster: Judged): Verdict {
     return { tone: 'bad', word: 'Failing', headline, detail };
   }
   if (lost > 0) {
-    const headline = `${keyShare(lost)} of the keys cannot be written`;
-    const others =
-      cluster.queries === 'fail' ? ' Queries fail too.' : lost < 1 ? ' All other keys work.' : '';
+    const queriesFail = cluster.queries === 'fail';
+    const headline = `${keyShare(lost)} of the keys cannot be written${queriesFail ? ', and all queries fail' : ''}`;
+    const others = lost < 1 && !queriesFail ? ' All other keys work.' : '';
     const detail = `${share(total - healthy, total)} take${total - healthy === 1 ? 's' : ''} no writes.${others}`;
     return { tone: 'bad', word: 'Failing', headline, detail };
   }
@@ -358,7 +358,7 @@ export function safeWords(cluster: ClusterView, all: readonly InstanceView[] = [
 
 function whyNoMore(cluster: ClusterView): string {
   const { ring, keys, healthy, safeToRestart, issues, queries, product } = cluster;
-  const { zones, instances, otherwiseLost, unknown } = safeToRestart;
+  const { zones, instances, otherwiseLost, unknown, reason } = safeToRestart;
   if (unknown !== undefined) return '';
   const lostKeys = otherwiseLost >= 1 ? 'every key' : `${keyShare(otherwiseLost)} of the keys`;
   const work = ring.takesWrites === false ? 'work' : 'writes';
@@ -369,6 +369,7 @@ function whyNoMore(cluster: ClusterView): string {
   const fails = keys[0] > 0 || queries === 'fail' || healthy === 0 || productFails(product);
   if (instances > 0 || fails) return '';
   const isDown = troublesOf(issues).some((issue) => !isSuspicion(issue));
+  if (reason !== undefined && !isDown) return '';
   if (otherwiseLost === 0 && (isDown || product?.unavailable.length))
     return ', until all instances are back';
   // With zones, the share is that of losing a whole one.

@@ -1,20 +1,23 @@
 import { count, keyShare, percent } from '../../src/contract/format.ts';
 import type { ClusterView } from '../../src/contract/schema/cluster.ts';
-import type { TasksView } from '../../src/contract/schema/tasks.ts';
-import { taskCount } from '../../src/contract/task-words.ts';
-import { type RingPlan, zonesOf } from '../../src/verdicts/plan/ring-plan.ts';
+import type { TaskForecast } from '../../src/contract/schema/tasks.ts';
 import type { Change, Outcome } from '../../src/verdicts/plan/what-if.ts';
 import { keyUse } from '../../src/verdicts/ring-words.ts';
 
 const VISIBLE = 1e-6;
 
-/** The answer to "what if". A failure comes first, then tasks, then data. @param ofTasks from {@link movedTasks} */
+export interface OutcomeWords {
+  readonly headline: string;
+  readonly detail: string;
+  readonly isBad: boolean;
+}
+
+/** The answer to "what if" for a ring's data. A failure comes first. */
 export function outcomeWords(
   change: Change,
   { coverage: [lost, , all], moved }: Outcome,
   { ring, keys: [lostNow, , allNow] }: Pick<ClusterView, 'ring' | 'keys'>,
-  ofTasks: string | undefined,
-): { readonly headline: string; readonly detail: string; readonly isBad: boolean } {
+): OutcomeWords {
   const use = keyUse(ring);
   const isLoss = change.type === 'lose';
   const ofData = isLoss
@@ -22,10 +25,8 @@ export function outcomeWords(
     : `${percent(moved)} of the data moves`;
   if (lost > (isLoss ? 0 : lostNow) + VISIBLE) {
     const headline = `${keyShare(lost)} of the keys could not be ${use}`;
-    return { headline, detail: `${ofTasks ?? ofData}.`, isBad: true };
+    return { headline, detail: `${ofData}.`, isBad: true };
   }
-  if (ofTasks !== undefined)
-    return { headline: ofTasks, detail: 'Every key keeps a worker.', isBad: false };
   if (isLoss)
     return { headline: `Every key could still be ${use}`, detail: `${ofData}.`, isBad: false };
   const detail =
@@ -39,22 +40,28 @@ export function outcomeWords(
   return { headline, detail, isBad: false };
 }
 
-/** How many tasks a change moves, in a sentence without its full stop. */
-export function movedTasks(change: Change, plan: RingPlan, workers: TasksView['workers']): string {
-  const sum = (some: TasksView['workers']): number =>
-    some.reduce((total, { states = {} }) => total + taskCount(states), 0);
-  const all = count(sum(workers), 'task');
-  const { holders } = plan;
-  if (change.type === 'add' || change.type === 'zone') {
-    const added =
-      change.type === 'add' ? change.count : Math.round(holders.length / zonesOf(plan).length);
-    return `About ${Math.round((sum(workers) * added) / (holders.length + added))} of ${all} move`;
+/** The answer to "what if" for a ring with tasks. */
+export function forecastWords(
+  change: Change,
+  { workers, tasks, moved, unserved, isExact }: TaskForecast,
+): OutcomeWords {
+  if (workers === 0)
+    return { headline: 'No worker would be left', detail: 'Every task would stop.', isBad: true };
+  const isAddition = change.type === 'add' || change.type === 'zone';
+  const hedge = isExact ? '' : isAddition ? 'About ' : 'At least ';
+  const moves = `${hedge}${moved} of ${count(tasks, 'task')} ${moved === 1 ? 'moves' : 'move'}${isAddition ? '' : ' to other workers'}`;
+  if (unserved > 0) {
+    const headline = `${hedge}${count(unserved, 'key')} would not run`;
+    return {
+      headline,
+      detail: `The workers have no room for them, by maxTasks. ${moves}.`,
+      isBad: true,
+    };
   }
-  const gone = holders.filter(({ id, zone }) =>
-    change.type === 'remove' ? id === change.id : zone === change.zone,
-  );
-  const leaving = workers.filter(({ id }) => gone.some((one) => one.id === id));
-  if (leaving.some(({ states }) => states === undefined))
-    return 'An unknown number of tasks moves, since a worker does not answer';
-  return `${sum(leaving)} of ${all} ${sum(leaving) === 1 ? 'moves' : 'move'} to other workers`;
+  const detail = isExact
+    ? 'Every key keeps a worker.'
+    : isAddition
+      ? 'The exact number depends on the ids of the new workers.'
+      : 'More may move or stop: the console cannot reproduce where the tasks run now. A worker may be silent, be of an older release, or have other options.';
+  return { headline: moves, detail, isBad: false };
 }

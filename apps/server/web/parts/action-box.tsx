@@ -1,7 +1,7 @@
 import type { JSX } from 'preact';
 import type { Action } from '../../src/contract/schema/cluster.ts';
 import { commandAt } from '../../src/verdicts/ring-words.ts';
-import { CHANGES_AT, ROOT } from '../root.ts';
+import { CHANGES_AT, HAS_TOKEN, ROOT } from '../root.ts';
 import { withFlags } from './settings.tsx';
 
 /** The one thing to do now. A click selects the whole command. */
@@ -15,7 +15,12 @@ export function ActionBox({ action }: { readonly action: Action }): JSX.Element 
             {step === action && <b>What to do: </b>}
             {withFlags(step.text)}
           </p>
-          {step.command !== undefined && <code class="mono">{commandAt(step, url)}</code>}
+          {step.command !== undefined && (
+            <code class="mono">
+              {commandAt(step, url)}
+              {HAS_TOKEN && step.command.startsWith('ml-server ') && ' --token-file=FILE'}
+            </code>
+          )}
         </div>
       ))}
     </section>

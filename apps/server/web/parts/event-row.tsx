@@ -11,6 +11,8 @@ const ICONS: Readonly<Record<string, IconName>> = {
   instanceJoined: 'plus',
   left: 'minus',
   instanceLeft: 'minus',
+  instanceDropped: 'bad',
+  instanceSettled: 'check',
   instanceForgotten: 'cross',
   keyDeleted: 'cross',
   suspected: 'warn',

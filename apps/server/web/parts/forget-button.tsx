@@ -4,10 +4,11 @@ import { chosenRing } from '../address.ts';
 import { problemIn } from '../data/api.ts';
 import { readSnapshot } from '../data/snapshot.ts';
 import { CHANGES_AT } from '../root.ts';
-import { ForgetDialog, type Forgetting } from './forget-dialog.tsx';
+import { ForgetDialog, ForgetMissingDialog, type Forgetting } from './forget-dialog.tsx';
 import { announce } from './status-line.tsx';
 
-const asked = signal<Forgetting | undefined>(undefined);
+/** Without `instances`, the `ids` are those of missing instances. */
+const asked = signal<(Forgetting & { readonly ids: readonly string[] }) | undefined>(undefined);
 
 /** Opens the dialog that forgets instances. A read-only port says where that is possible instead. */
 export function ForgetButton({
@@ -28,8 +29,11 @@ export function ForgetButton({
     try {
       const snapshot = await readSnapshot({ ring });
       const instances = snapshot.instances.filter(({ id }) => ids.includes(id));
-      if (instances.length === 0) announce('It has left the ring meanwhile.');
-      else asked.value ??= { snapshot, instances };
+      const missing = snapshot.cluster.issues
+        .flatMap((issue) => (issue.kind === 'missing' ? issue.ids : []))
+        .filter((id) => ids.includes(id));
+      if (instances.length + missing.length === 0) announce('It has left the ring meanwhile.');
+      else asked.value ??= { snapshot, instances, ids: missing };
     } catch (error) {
       announce(problemIn(error).detail);
     }
@@ -46,5 +50,11 @@ export function ForgetQuestion(): JSX.Element | null {
   const close = (): void => {
     asked.value = undefined;
   };
-  return asked.value === undefined ? null : <ForgetDialog {...asked.value} onClose={close} />;
+  if (asked.value === undefined) return null;
+  const { snapshot, instances, ids } = asked.value;
+  return instances.length > 0 ? (
+    <ForgetDialog snapshot={snapshot} instances={instances} onClose={close} />
+  ) : (
+    <ForgetMissingDialog ring={snapshot.cluster.ring.name} ids={ids} onClose={close} />
+  );
 }

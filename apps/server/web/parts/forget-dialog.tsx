@@ -80,3 +80,26 @@ export function ForgetDialog({
     </ConfirmDialog>
   );
 }
+
+/** Asks before the nodes stop waiting for instances that are no longer in the ring. */
+export function ForgetMissingDialog({
+  ring,
+  ids,
+  onClose,
+}: Pick<ForgetRequest, 'ring' | 'ids'> & { readonly onClose: () => void }): JSX.Element {
+  const send = async (token: string): Promise<void> => {
+    await change(
+      { method: 'POST', url: urlOf('forget'), body: JSON.stringify({ ring, ids }) },
+      token,
+    );
+    announce(`${rangeOf(ids)} forgotten here, spreading`);
+  };
+  return (
+    <ConfirmDialog title={`Forget ${rangeOf(ids)}?`} action="Forget" send={send} onClose={onClose}>
+      <p class="small mute">
+        No keys move. The ring counts as complete at its present size, and the restart gate stops
+        waiting. A forgotten instance can register again.
+      </p>
+    </ConfirmDialog>
+  );
+}

@@ -90,7 +90,7 @@ export function IssueRow({
           </dl>
         )}
         {isHere &&
-          (action?.ids.length === 1 && action.ids[0] === first ? (
+          (action?.ids.includes(first) ? (
             <ActionBox action={action} />
           ) : (
             <p>
@@ -100,7 +100,7 @@ export function IssueRow({
       </div>
       {!isHere && (
         <div class="row">
-          {(issue.kind === 'gone' || issue.kind === 'silent') && <ForgetButton ids={ids} />}
+          {['gone', 'silent', 'missing'].includes(issue.kind) && <ForgetButton ids={ids} />}
           {issue.kind === 'stuck' && (
             <a class="button" href={href}>
               Open

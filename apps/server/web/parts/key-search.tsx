@@ -14,10 +14,13 @@ import { Icon } from './icon.tsx';
 import { Assumed } from './settings.tsx';
 
 const EXAMPLES = ['tenant-42/login', 'tenant-42/checkout', 'anonymous/profiles'];
-/** A key for each hash that takes no plain strings. */
+/** The form of a series, by hash. An example would mislead: it would lack some labels of any real series. */
+const SERIES_FORMS: Readonly<Record<string, string>> = {
+  'tenant-labels': '{name="value", … all its labels}',
+  'mimir-series': 'metric{name="value", … all its labels}',
+};
+/** A key for each other hash that takes no plain strings. */
 const EXAMPLE_OF: Readonly<Record<string, string>> = {
-  'tenant-labels': '{service_name="checkout"}',
-  'mimir-series': 'up{job="checkout"}',
   'trace-id': '4bf92f3577b34da6a3ce929d0e0e4736',
   'block-id': '01HQ3V5N8Y4T2K7M9P6R1S0WXZ',
 };
@@ -49,8 +52,8 @@ export function KeySearch(props: KeySearchProps): JSX.Element {
   useLayoutEffect(() => type(text), [text]);
   useLayoutEffect(() => setTenant(askedTenant), [askedTenant]);
   const hash = snapshot.cluster.ring.settings?.find(({ name }) => name === 'key hash')?.value ?? '';
-  const example = EXAMPLE_OF[hash];
-  const examples = example === undefined ? EXAMPLES : [example];
+  const [example, seriesForm] = [EXAMPLE_OF[hash], SERIES_FORMS[hash]];
+  const examples = seriesForm ? [] : example ? [example] : EXAMPLES;
   const linkOf = (key: string | undefined): string =>
     linkTo('ring', { key, tenant: tenant || undefined });
   return (
@@ -67,7 +70,7 @@ export function KeySearch(props: KeySearchProps): JSX.Element {
           .
         </p>
       )}
-      {example !== undefined && hash !== 'block-id' && (
+      {(seriesForm !== undefined || hash === 'trace-id') && (
         <input
           class="field mono tenant"
           form="key-form"
@@ -92,7 +95,7 @@ export function KeySearch(props: KeySearchProps): JSX.Element {
           class="field mono"
           autocomplete="off"
           spellcheck={false}
-          placeholder={examples[0]}
+          placeholder={seriesForm ?? examples[0]}
           value={typed}
           onInput={(event) => type(event.currentTarget.value)}
         />
@@ -142,6 +145,12 @@ export function KeySearch(props: KeySearchProps): JSX.Element {
       {owners !== undefined && problem === undefined && (
         <div aria-live="polite">
           <Answer owners={owners} snapshot={snapshot} />
+          {seriesForm !== undefined && !asksForToken() && (
+            <p class="small mute">
+              That holds only for a series with exactly these labels. One more label gives it other
+              replicas.
+            </p>
+          )}
           <Assumed text={owners.assumed} />
           <Assumed text={owners.note} />
           {drawn !== undefined && owners.partition === undefined && (

@@ -59,7 +59,15 @@ export function Palette({
     event.preventDefault();
   };
   return (
-    <dialog ref={dialog} class="palette" aria-label="Find" onClose={onClose}>
+    // A click on the backdrop has the dialog itself as its target.
+    // biome-ignore lint/a11y/useKeyWithClickEvents: Escape closes a dialog
+    <dialog
+      ref={dialog}
+      class="palette"
+      aria-label="Find"
+      onClose={onClose}
+      onClick={({ target }) => target === dialog.current && dialog.current?.close()}
+    >
       <input
         role="combobox"
         aria-label="Instance, address, or any key"
@@ -115,20 +123,27 @@ function choicesFor(
   all: readonly Found[],
 ): readonly Choice[] {
   const wanted = text.toLowerCase();
-  const instances = all
+  // A bare number is more likely a key than a part of an address.
+  const mayBeAddress = /[.:]/.test(wanted);
+  const matches = all
     .filter((one) =>
       wanted === ''
         ? toneOf(one) === 'bad'
-        : one.id.toLowerCase().includes(wanted) || one.addr.includes(wanted),
+        : one.id.toLowerCase().includes(wanted) || (mayBeAddress && one.addr.includes(wanted)),
     )
-    .sort((a, b) => Number(b.id === text) - Number(a.id === text))
-    .slice(0, MAX_INSTANCES)
-    .map((one) => ({
-      text: one.id,
-      about: one.from === undefined ? conditionWord(one) : `${conditionWord(one)} in ${one.from}`,
-      href: linkTo(`members/${encodeURIComponent(one.id)}`, one.from ? { ring: one.from } : {}),
-      icon: toneOf(one),
-    }));
+    .sort((a, b) => Number(b.id === text) - Number(a.id === text));
+  const instances = matches.slice(0, MAX_INSTANCES).map((one) => ({
+    text: one.id,
+    about: one.from === undefined ? conditionWord(one) : `${conditionWord(one)} in ${one.from}`,
+    href: linkTo(`members/${encodeURIComponent(one.id)}`, one.from ? { ring: one.from } : {}),
+    icon: toneOf(one),
+  }));
+  const rest = matches.length - MAX_INSTANCES;
+  const more: Choice = {
+    text: `${rest} more`,
+    about: 'Members',
+    href: linkTo('members', text === '' ? { f: 'bad' } : { q: text }),
+  };
   const key: Choice = {
     text: `Who holds “${text}”?`,
     about: 'Ring',
@@ -143,5 +158,10 @@ function choicesFor(
   const places = views
     .filter(({ title }) => title.toLowerCase().includes(wanted))
     .map(({ path, title }) => ({ text: title, about: '', href: linkTo(path) }));
-  return [...instances, ...(text === '' ? [] : [{ ...key, ...task }]), ...places];
+  return [
+    ...instances,
+    ...(rest > 0 ? [more] : []),
+    ...(text === '' ? [] : [{ ...key, ...task }]),
+    ...places,
+  ];
 }

@@ -4,7 +4,7 @@ import { address, goTo, linkTo } from '../address.ts';
 import { problemIn } from '../data/api.ts';
 import { type Draft, discardDraft, draft, indented } from '../data/draft.ts';
 import { type Json, readValue, writeValue } from '../data/values.ts';
-import { CHANGES_AT } from '../root.ts';
+import { CHANGES_AT, LACKS_VALUES_FILE } from '../root.ts';
 import { ConfirmDialog } from './confirm-dialog.tsx';
 import { hidesSpace, KeyName } from './key-name.tsx';
 import { announce } from './status-line.tsx';
@@ -41,7 +41,9 @@ export function ValueEditor({ name, texts }: ValueEditorProps): JSX.Element {
     form.current?.focus({ preventScroll: true });
     form.current?.scrollIntoView({ block: 'nearest' });
   }, [name]);
-  const isReadOnly = CHANGES_AT !== undefined;
+  const isReadOnly = CHANGES_AT !== undefined || LACKS_VALUES_FILE;
+  // A browser resolves these in a URL's path, even if they are escaped.
+  const isDots = key === '.' || key === '..';
   const hasConflict = shown.base !== stored && !isSending;
   const edit = (change: Partial<Draft>): void => {
     draft.value = { ...shown, ...change };
@@ -66,6 +68,8 @@ export function ValueEditor({ name, texts }: ValueEditorProps): JSX.Element {
     draft.value = undefined;
     const next = { q: choices.get('q') ?? undefined, k: json === undefined ? undefined : key };
     goTo(linkTo('values', next), { replace: key === name });
+    // The button that had the focus is gone. The dialog holds the focus until it has closed.
+    if (json === undefined) setTimeout(() => form.current?.focus({ preventScroll: true }));
   };
   const save = (event: Event): void => {
     event.preventDefault();
@@ -90,6 +94,11 @@ export function ValueEditor({ name, texts }: ValueEditorProps): JSX.Element {
               onInput={(event) => edit({ key: event.currentTarget.value })}
             />
           </label>
+          {isDots && (
+            <p class="small warn-text">
+              A URL cannot name this key, so only a program can change it.
+            </p>
+          )}
           {hidesSpace(key) && (
             <p class="small warn-text">
               The spaces belong to the key: <KeyName name={key} />
@@ -115,7 +124,16 @@ export function ValueEditor({ name, texts }: ValueEditorProps): JSX.Element {
         <div class="dialog-foot">
           {isReadOnly ? (
             <span class="small mute">
-              Read-only. Change values at <span class="mono">{CHANGES_AT}</span>
+              {CHANGES_AT === undefined ? (
+                <>
+                  Read-only, because a restart could lose a write. Start this node with{' '}
+                  <span class="mono">-values.file-path</span>.
+                </>
+              ) : (
+                <>
+                  Read-only. Change values at <span class="mono">{CHANGES_AT}</span>
+                </>
+              )}
             </span>
           ) : (
             <>
@@ -127,11 +145,11 @@ export function ValueEditor({ name, texts }: ValueEditorProps): JSX.Element {
               <button
                 type="submit"
                 class="button strong"
-                disabled={key === '' || shown.text === ''}
+                disabled={key === '' || isDots || shown.text === ''}
               >
                 Save
               </button>
-              {name !== undefined && stored !== undefined && (
+              {name !== undefined && stored !== undefined && !isDots && (
                 <button
                   type="button"
                   class="button"

@@ -207,6 +207,8 @@ function MemberTable({ instances, loads, zones, isDense }: MemberTableProps): JS
   const column = isColumn(given) ? given : 'state';
   const isDown = choices.get('down') !== null;
   const entries = live.ringEntries.value;
+  // Heartbeats arrive without a new snapshot, so that order is renewed with the clock.
+  if (column === 'heartbeat') void live.now.value;
   const sorted = sortMembers(instances, { column, isDown, heartbeatOf, entries });
   const most = loads && Math.max(0, ...[...loads.values()].map(({ holds }) => holds));
   const columns = COLUMNS.filter((one) => one.column !== 'holds' || loads !== undefined);

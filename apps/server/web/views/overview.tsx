@@ -10,6 +10,7 @@ import {
   elsewhereWords,
   findingsOf,
   ifDownWords,
+  isOnAndOff,
   named,
   podWords,
   productFails,
@@ -227,7 +228,7 @@ function OtherRingFindings({ cluster }: { readonly cluster: ClusterView }): JSX.
 }
 
 function Since({
-  cluster: { self, issues, failingSince, product },
+  cluster: { self, instance, issues, failingSince, product },
   verdict,
 }: {
   readonly cluster: ClusterView;
@@ -251,10 +252,11 @@ function Since({
     <span class="small mute">
       {verdict.tone !== 'ok' && Number.isFinite(since) && (
         <>
-          since {clock(since)} UTC{orEarlier}, <Ago since={since} />,{' '}
+          {isOnAndOff(product) && 'on and off '}since {clock(since)} UTC{orEarlier},{' '}
+          <Ago since={since} />,{' '}
         </>
       )}
-      as {self} sees it
+      as {instance ?? self} sees it
     </span>
   );
 }

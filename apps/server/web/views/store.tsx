@@ -2,13 +2,14 @@ import type { JSX } from 'preact';
 import { byteSize, grouped } from '../../src/contract/format.ts';
 import type { StoreEntry, StoreValue } from '../../src/contract/schema/store.ts';
 import { address, linkTo } from '../address.ts';
-import { read } from '../data/api.ts';
+import { download, problemIn, read } from '../data/api.ts';
 import { useAnswer } from '../data/use-answer.ts';
 import { withStateNames } from '../model/store.ts';
 import { Ago } from '../parts/ago.tsx';
 import { Empty } from '../parts/empty.tsx';
 import { JsonValue } from '../parts/json-value.tsx';
 import { KeyName } from '../parts/key-name.tsx';
+import { announce } from '../parts/status-line.tsx';
 import { Unanswered } from '../parts/unanswered.tsx';
 import { ROOT } from '../root.ts';
 
@@ -90,7 +91,16 @@ function Value({
         <h2 class="mono">{name}</h2>
         <span class="small mute">
           {value.codec}, {byteSize(value.bytes)},{' '}
-          <a class="link" href={ROOT + value.download.slice(1)}>
+          <a
+            class="link"
+            href={ROOT + value.download.slice(1)}
+            onClick={(event) => {
+              event.preventDefault();
+              download(value.download, name).catch((error: unknown) =>
+                announce(problemIn(error).detail),
+              );
+            }}
+          >
             download
           </a>
           ,{' '}

@@ -14,6 +14,8 @@ import { goTo, instanceLink, linkTo } from '../address.ts';
 import { needsToken } from '../data/api.ts';
 import { TASKS_PER_PAGE, tasks } from '../data/tasks.ts';
 import { TASK_TONES } from '../model/tones.ts';
+import { ActionBox } from '../parts/action-box.tsx';
+import { IssueRow } from '../parts/issue-row.tsx';
 import { Pill } from '../parts/pill.tsx';
 import { Unanswered } from '../parts/unanswered.tsx';
 import { Overview } from './overview.tsx';
@@ -33,6 +35,7 @@ export function TasksOrReplicas({ snapshot }: ViewProps): JSX.Element {
   }
   if (view === undefined) return <Overview snapshot={snapshot} />;
   const verdict = problem === undefined ? tasksVerdict(view) : 'Unknown';
+  const { action, issues } = snapshot.cluster;
   return (
     <div class="grid">
       <section class="card answer">
@@ -43,7 +46,11 @@ export function TasksOrReplicas({ snapshot }: ViewProps): JSX.Element {
           </span>
         </div>
         <h1>{tasksHeadline(view)}</h1>
+        {action !== undefined && <ActionBox action={action} />}
         <Workers workers={view.workers} />
+        {issues.map((issue) => (
+          <IssueRow key={`${issue.kind} ${issue.ids[0]}`} issue={issue} />
+        ))}
       </section>
       <TaskTable view={view} />
     </div>
@@ -117,7 +124,9 @@ function TaskTable({ view }: { readonly view: TasksView }): JSX.Element {
       <p class="row pad small mute">
         {end > offset
           ? `${grouped(offset + 1)} to ${grouped(end)} of ${grouped(view.matches)}`
-          : 'No task matches.'}
+          : search === ''
+            ? 'No worker reports a task.'
+            : 'No task matches.'}
         {offset > 0 && (
           <a class="button" href={linkOf(search, offset - TASKS_PER_PAGE)}>
             Previous

@@ -9,7 +9,7 @@ import { EphemeralValues } from '../parts/ephemeral-values.tsx';
 import { KeyName } from '../parts/key-name.tsx';
 import { Unanswered } from '../parts/unanswered.tsx';
 import { KEY_FIELD, ValueEditor } from '../parts/value-editor.tsx';
-import { CHANGES_AT } from '../root.ts';
+import { CHANGES_AT, LACKS_VALUES_FILE } from '../root.ts';
 
 const MAX_ROWS = 200;
 const MAX_PREVIEW = 120;
@@ -28,8 +28,12 @@ export function ValuesPage(): JSX.Element {
   };
   const found = useMemo(() => {
     const wanted = search.trim().toLowerCase();
+    // The editor shows white space that the stored JSON lacks.
+    const compact = wanted.replace(/\s*([:,[\]{}])\s*/g, '$1');
+    const has = (text: string): boolean =>
+      [wanted, compact].some((one) => text.toLowerCase().includes(one));
     return [...(texts ?? [])]
-      .filter((entry) => entry.some((text) => text.toLowerCase().includes(wanted)))
+      .filter((entry) => entry.some(has))
       .sort(([a], [b]) => (a < b ? -1 : 1));
   }, [texts, search]);
   if (texts === undefined || needsToken(problem))
@@ -47,7 +51,7 @@ export function ValuesPage(): JSX.Element {
             value={search}
             onInput={(event) => goTo(linkOf(chosen, event.currentTarget.value), { replace: true })}
           />
-          {CHANGES_AT === undefined && (
+          {CHANGES_AT === undefined && !LACKS_VALUES_FILE && (
             <button type="button" class="button" onClick={startNew}>
               New value
             </button>

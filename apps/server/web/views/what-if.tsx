@@ -1,6 +1,8 @@
 import type { JSX } from 'preact';
 import { useMemo } from 'preact/hooks';
+import { MAX_ADDED_INSTANCES } from '../../src/contract/constants.ts';
 import { count, percent } from '../../src/contract/format.ts';
+import type { TaskForecast } from '../../src/contract/schema/tasks.ts';
 import { type RingPlan, zonesOf } from '../../src/verdicts/plan/ring-plan.ts';
 import {
   type Change,
@@ -8,14 +10,16 @@ import {
   outcomeOf,
   type ShareChange,
 } from '../../src/verdicts/plan/what-if.ts';
-import { address, goTo, linkTo } from '../address.ts';
+import { address, chosenRing, goTo, linkTo } from '../address.ts';
+import { read } from '../data/api.ts';
 import { liveRing, wordsOf } from '../data/ring-plan.ts';
 import { tasks } from '../data/tasks.ts';
+import { useAnswer } from '../data/use-answer.ts';
 import { Ring } from '../drawings/ring.tsx';
 import { useWidth } from '../drawings/use-width.ts';
 import { moreOrLess } from '../model/load.ts';
 import { hasVisibleMoves, type Track, tracksOf } from '../model/tracks.ts';
-import { movedTasks, outcomeWords } from '../model/what-if.ts';
+import { forecastWords, outcomeWords } from '../model/what-if.ts';
 import { CoverageBar } from '../parts/coverage-bar.tsx';
 import { Empty } from '../parts/empty.tsx';
 import { Icon } from '../parts/icon.tsx';
@@ -24,7 +28,7 @@ import { Unanswered } from '../parts/unanswered.tsx';
 import type { ViewProps } from './view.ts';
 
 const RING_SIZE = 360;
-const MAX_ADDED = 20;
+const REFRESH_MS = 5000;
 /** Rows beside the drawing, and without one. */
 const MAX_SHARES = 9;
 const MAX_SHARES_ALONE = 20;
@@ -51,10 +55,12 @@ export function WhatIfPage({ snapshot }: ViewProps): JSX.Element {
   return (
     <section class="grid">
       <Choice plan={plan} change={change} />
-      {obstacle === undefined ? (
+      {obstacle !== undefined ? (
+        <Empty title={obstacle[0]}>{obstacle[1]}</Empty>
+      ) : tasks.view.value === undefined ? (
         <Answer plan={plan} change={change} snapshot={snapshot} />
       ) : (
-        <Empty title={obstacle[0]}>{obstacle[1]}</Empty>
+        <TasksAnswer plan={plan} change={change} />
       )}
       {problem !== undefined && <Unanswered what="tasks" problem={problem} />}
     </section>
@@ -96,11 +102,11 @@ function obstacleTo(
   if (zones.length > 0 ? !zones.includes(change.zone) : change.zone !== '')
     return [`This ring has no zone ${change.zone}`, 'Choose another zone.'];
   if (change.type === 'lose' || clamped(change.count) === change.count) return undefined;
-  return ['This number cannot be used', `Add from 1 to ${MAX_ADDED} instances.`];
+  return ['This number cannot be used', `Add from 1 to ${MAX_ADDED_INSTANCES} instances.`];
 }
 
 function clamped(count: number): number {
-  return Math.min(MAX_ADDED, Math.max(1, Math.floor(count) || 1));
+  return Math.min(MAX_ADDED_INSTANCES, Math.max(1, Math.floor(count) || 1));
 }
 
 function Choice({
@@ -158,7 +164,7 @@ function Choice({
             type="button"
             class="button square"
             aria-label="One more"
-            disabled={change.count >= MAX_ADDED}
+            disabled={change.count >= MAX_ADDED_INSTANCES}
             onClick={() => goTo(to({ c: clamped(change.count + 1) }))}
           >
             <Icon name="plus" />
@@ -199,6 +205,33 @@ function Choice({
   );
 }
 
+/** The node works this out, because only it has all keys and the workers' options. */
+function TasksAnswer({
+  plan,
+  change,
+}: {
+  readonly plan: RingPlan;
+  readonly change: Change;
+}): JSX.Element {
+  const query = { ring: chosenRing.value, ...change };
+  const { answer, problem } = useAnswer(
+    JSON.stringify(query),
+    REFRESH_MS,
+    (signal) => read<TaskForecast>('tasks/forecast', query, signal),
+    plan,
+  );
+  if (answer === undefined || problem !== undefined)
+    return <Unanswered what="forecast" problem={problem} />;
+  const { headline, detail, isBad } = forecastWords(change, answer);
+  return (
+    <div class="card answer">
+      <p class="small mute">{changeWords(change, plan)}</p>
+      <h1>{headline}</h1>
+      <p class={isBad ? 'bad' : 'mute'}>{detail}</p>
+    </div>
+  );
+}
+
 function Answer({
   plan,
   change,
@@ -212,16 +245,9 @@ function Answer({
   }, [plan, question, health]);
   const tracks = useMemo(() => tracksOf(outcome.plan, plan), [outcome, plan]);
   const { coverage } = outcome;
-  const workers = tasks.view.value?.workers;
-  const { headline, detail, isBad } = outcomeWords(
-    change,
-    outcome,
-    cluster,
-    workers && movedTasks(change, plan, workers),
-  );
+  const { headline, detail, isBad } = outcomeWords(change, outcome, cluster);
   const isLoss = change.type === 'lose';
-  // The drawing shows replicas, and a task need not run where they are.
-  const isDrawn = workers === undefined && (isLoss || hasVisibleMoves(tracks));
+  const isDrawn = isLoss || hasVisibleMoves(tracks);
   const { rf, needed } = cluster.ring;
   return (
     <div class="card hero flipped" data-drawn={isDrawn}>
@@ -233,8 +259,8 @@ function Answer({
         <h1>{headline}</h1>
         <p class={isBad ? 'bad' : 'mute'}>{detail}</p>
         <Assumed text={cluster.assumed} />
-        <CoverageBar keys={coverage} rf={rf} needed={needed} />
-        {outcome.shares.length > 0 && workers === undefined && (
+        <CoverageBar keys={coverage} rf={rf} needed={needed} cluster={outcome.bounds} />
+        {outcome.shares.length > 0 && (
           <Shares
             shares={outcome.shares}
             digits={instances.length > 100 ? 2 : 1}

@@ -11,6 +11,7 @@ import {
   findingsOf,
   IF_LOST,
   ifDownWords,
+  isOnAndOff,
   keyUse,
   limitWords,
   lostWords,
@@ -78,11 +79,12 @@ export function ringText(
 
 /** The verdict, the action, and the state of the ring. In a working cluster of ml-servers, that state is the verdict. */
 function leadLines(cluster: ClusterView, url: string | undefined): readonly string[] {
-  const { product, action, ring, total, healthy, self, ifDown } = cluster;
+  const { product, action, ring, total, healthy, self, ifDown, issues } = cluster;
+  const { length: missing } = issues.flatMap(({ kind, ids }) => (kind === 'missing' ? ids : []));
   const state =
     total === 0
       ? `Ring ${ring.name} has no instances: its key ${ring.key} is empty or missing on ${self}.`
-      : `Ring ${ring.name}: ${healthy} of ${total} instances are healthy${ifDown ? `, but ${ifDown.ids.length} may be down` : ''}.`;
+      : `Ring ${ring.name}: ${healthy} of ${total} instances are healthy${ifDown ? `, but ${ifDown.ids.length} may be down` : ''}.${missing > 0 ? ` ${missing} more ${missing === 1 ? 'is' : 'are'} missing.` : ''}`;
   const steps = (action ? [action, ...(action.further ?? [])] : []).flatMap((step) => {
     const command = commandAt(step, url && redacted(url));
     return command ? [step.text, `  ${command}`] : step.text;
@@ -111,7 +113,7 @@ function serviceLines(cluster: ClusterView): readonly string[] {
         : hedge,
     ),
     since && (productFails(product) || conflictOf(product) === undefined)
-      ? `Failing since ${rfc3339(since.t - (since.t % 1000))} (${relative(since.t, now)})${since.orEarlier ? ' or earlier' : ''}${hedge}.`
+      ? `Failing ${isOnAndOff(product) ? 'on and off ' : ''}since ${rfc3339(since.t - (since.t % 1000))} (${relative(since.t, now)})${since.orEarlier ? ' or earlier' : ''}${hedge}.`
       : undefined,
     product?.unreachable ? undefined : ifDownWords(cluster, percent),
     ...(product === undefined ? [] : limitWords(product)),

@@ -86,11 +86,19 @@ export const issueSchema = z
         'address',
       ])
       .describe(
-        'gone: gossip says dead or left, or its HTTP port has closed. stuck: no heartbeat, but gossip reaches it. silent: no heartbeat, and gossip knows no member of that name. missing: it has left the ring, and has neither returned nor been forgotten. suspected: it sent a heartbeat recently, but does not answer gossip now. unconfirmed: gossip knows no member of that name, and this node has seen no recent heartbeat arrive. alone: this node sees no other member, though it has addresses to join. unreachable: no other member can reach this node. drift: the settings of nodes differ; only ml-server nodes announce theirs. address: live instances share an address.',
+        'gone: gossip says dead or left, or its HTTP port has closed. stuck: no heartbeat, but gossip reaches it. silent: no heartbeat, and gossip knows no member of that name. missing: it is out of the ring, and has not returned, been replaced or been forgotten. suspected: it sent a heartbeat recently, but does not answer gossip now. unconfirmed: gossip knows no member of that name, and this node has seen no recent heartbeat arrive. alone: this node sees no other member, though it has addresses to join. unreachable: no other member can reach this node. drift: the settings of nodes differ; only ml-server nodes announce theirs. address: live instances share an address.',
       ),
     ids: z.array(z.string()).describe('Instances with the same problem since the same time.'),
     zone: z.string().optional().describe('Their zone, if they are all in one.'),
     since: unixMs,
+    crashed: z
+      .boolean()
+      .optional()
+      .describe('Only for missing: they did not leave gracefully. `since` is the last heartbeat.'),
+    starting: z
+      .boolean()
+      .optional()
+      .describe('Only for stuck: a new process has joined gossip within ten minutes.'),
     accuser: z.string().optional().describe('The member that suspected them first, if known.'),
     confirmedBy: z.array(z.string()).describe('Members that confirmed the suspicion.'),
     detail: z.string().describe('The cause in one sentence.'),
@@ -193,6 +201,7 @@ const pathSchema = z
       .describe(
         'When this node first saw it in this state. A failure that returns within 90 s keeps its start. Only in an answer about now.',
       ),
+    onAndOff: z.boolean().optional().describe('Requests have worked for a while since `since`.'),
   })
   .meta({ id: 'Path' });
 export type PathView = Described<typeof pathSchema>;
@@ -372,6 +381,7 @@ export const clusterSchema = z
         'Healthy instances for which the restart gate is open, if /ready agrees.',
       ),
       unknown: z.string().optional().describe('Why this node cannot tell. Nothing is safe then.'),
+      reason: z.string().optional().describe('Why no healthy instance is safe, if none is.'),
       otherwiseLost: share.describe(
         'The most keys that could not be written if another zone went down; without zones, another instance.',
       ),

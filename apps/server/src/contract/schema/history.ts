@@ -10,9 +10,13 @@ export const journalEntrySchema = z
     kind: z
       .string()
       .describe(
-        'For members joined, suspected, confirmed, refuted, died, left and others; for instances instanceJoined, instanceChanged, instanceUnhealthy, instanceHealthy, instanceLeft, instanceForgotten; for keys keyDeleted; for writes and queries verdictFail, verdictUnknown and verdictWork.',
+        'For members joined, suspected, confirmed, refuted, died, left and others; for instances instanceJoined, instanceChanged, instanceUnhealthy, instanceHealthy, instanceLeft, instanceDropped (removed while silent), instanceSettled (no longer missing), instanceForgotten; for keys keyDeleted; for writes and queries verdictFail, verdictUnknown and verdictWork.',
       ),
-    id: z.string().describe('The member, instance, key or path that it happened to; may be empty.'),
+    id: z
+      .string()
+      .describe(
+        'The instance, member, key or path that it happened to; may be empty. A member that has an instance goes by the id of that.',
+      ),
     ring: z.string().optional().describe('The ring of the instance.'),
     by: z.string().optional().describe('The member or client that caused or reported it.'),
     confirmedBy: z.array(z.string()).optional().describe('Members that confirmed it until then.'),

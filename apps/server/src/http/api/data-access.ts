@@ -59,10 +59,15 @@ export function isDurable(
   return query.durable === undefined ? hasValuesFile === true : query.durable === 'true';
 }
 
+/** Whether a member has no values file. An observer needs none, because the members keep what it writes. */
+export function lacksValuesFile({ member, hasValuesFile }: HttpContext): boolean {
+  return member.ringFlags.mode !== 'observer' && hasValuesFile === false;
+}
+
 /** Call it before a write of a plain value or a counter. */
 export function refuseUnlessWritable(context: HttpContext): void {
   refuseObserver(context);
-  if (context.member.ringFlags.mode === 'observer' || context.hasValuesFile !== false) return;
+  if (!lacksValuesFile(context)) return;
   const detail = 'This node has no values file, so a restart could lose the write.';
   throw problem(403, 'Not allowed', detail, 'Start the node with -values.file-path.');
 }

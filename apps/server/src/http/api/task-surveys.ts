@@ -1,16 +1,30 @@
+import type { TaskReport } from '@ml/kv/wire';
+import { sleep } from '@ml/runtime';
 import { formatAddress } from '@ml/transport/internal';
-import type { TasksView } from '../../contract/schema/tasks.ts';
+import type { TaskForecast, TasksView } from '../../contract/schema/tasks.ts';
 import { isMemberOf } from '../../member/member-name.ts';
 import { identityOf } from '../../member/shared-settings.ts';
+import { issuesOf } from '../../verdicts/issues.ts';
+import type { Change } from '../../verdicts/plan/what-if.ts';
+import { snapshotOf } from '../../verdicts/snapshot.ts';
+import { forecastTasks } from '../../verdicts/task-forecast.ts';
 import { summarize } from '../../verdicts/task-summary.ts';
 import type { ClusterWatch } from '../../watch/cluster-watch.ts';
 import type { RingWatch } from '../../watch/ring-watch.ts';
 
 /** However many people look, the workers are asked no sooner than this after their last answers. */
 const FRESH_MS = 1000;
+/** A forecast lets the event loop run after this many lookups. */
+const TURN_BUDGET = 20_000;
+const DOWN = ['gone', 'silent', 'stuck', 'missing'];
+
+interface Answers {
+  readonly reports: readonly TaskReport[];
+  readonly view: TasksView;
+}
 
 interface Survey {
-  readonly view: Promise<TasksView>;
+  readonly answers: Promise<Answers>;
   freshUntil: number;
 }
 
@@ -26,20 +40,39 @@ export class TaskSurveys {
   }
 
   /** All tasks of the ring, as one page. */
-  of(ring: RingWatch): Promise<TasksView> {
+  async of(ring: RingWatch): Promise<TasksView> {
+    return (await this.#answersOf(ring)).view;
+  }
+
+  /** What a change of the ring would do to its tasks. */
+  async forecast(ring: RingWatch, change: Change): Promise<TaskForecast> {
+    const { runtime } = this.#watch.kv;
+    const { reports, view } = await this.#answersOf(ring);
+    const steps = forecastTasks(reports, { ring, change, unixMs: view.at, down: view.down ?? [] });
+    for (let spent = 0; ; ) {
+      const step = steps.next();
+      if (step.done) return step.value;
+      spent += step.value;
+      if (spent < TURN_BUDGET) continue;
+      spent = 0;
+      await sleep(runtime, 1);
+    }
+  }
+
+  #answersOf(ring: RingWatch): Promise<Answers> {
     const { clock } = this.#watch.kv.runtime;
     const last = this.#surveys.get(ring);
-    if (last !== undefined && clock.now() < last.freshUntil) return last.view;
-    const view = this.#ask(ring).finally(() => {
+    if (last !== undefined && clock.now() < last.freshUntil) return last.answers;
+    const answers = this.#ask(ring).finally(() => {
       survey.freshUntil = clock.now() + FRESH_MS;
     });
-    const survey: Survey = { view, freshUntil: Number.POSITIVE_INFINITY };
+    const survey: Survey = { answers, freshUntil: Number.POSITIVE_INFINITY };
     this.#surveys.set(ring, survey);
-    return view;
+    return answers;
   }
 
   /** Asks members and not only instances, because a worker that drains has left the ring. */
-  async #ask(ring: RingWatch): Promise<TasksView> {
+  async #ask(ring: RingWatch): Promise<Answers> {
     const { memberlist, port, runtime, joinState, isolation } = this.#watch.kv;
     const members = memberlist?.members() ?? [];
     const answers = await Promise.all(
@@ -64,6 +97,10 @@ export class TaskSurveys {
     const isIsolated =
       joinState.type === 'unknown' || (joinState.type === 'alone' && isolation !== undefined);
     const notJoined = isIsolated ? joinState.reason : undefined;
-    return { at, notJoined, hasTasks: this.#withTasks.has(ring), ...summarize(reports, instances) };
+    const down = issuesOf(snapshotOf(this.#watch, ring, ring.now(at)))
+      .filter(({ kind }) => DOWN.includes(kind))
+      .flatMap(({ ids }) => ids);
+    const hasTasks = this.#withTasks.has(ring);
+    return { reports, view: { at, notJoined, hasTasks, down, ...summarize(reports, instances) } };
   }
 }

@@ -5,6 +5,7 @@ import {
   type Coverage,
   coverageOf,
   eachCommonRange,
+  eachRange,
   type Holder,
   planRing,
   type RingPlan,
@@ -26,6 +27,8 @@ export interface Outcome {
   /** The share of all replicas that would be at another instance. */
   readonly moved: number;
   readonly coverage: Coverage;
+  /** How many instances would be healthy, and how many replicas each working key would have beyond those it needs. */
+  readonly bounds: { readonly healthy: number; readonly spare: number };
   /** Instances whose share of the keys changes, the greatest change first. */
   readonly shares: readonly ShareChange[];
   /** Whether an instance could be written to after the change. */
@@ -56,6 +59,10 @@ export function outcomeOf(
     (isHealthy(id) || !known.has(id)) && (lost === undefined || zones.get(id) !== lost);
   return {
     plan,
+    bounds: {
+      healthy: plan.holders.filter(({ id }) => isUsable(id)).length,
+      spare: spareOf(plan, isUsable),
+    },
     moved: movedBetween(now, plan),
     coverage: coverageOf(plan, isUsable),
     shares: shareChanges(now, plan),
@@ -63,7 +70,22 @@ export function outcomeOf(
   };
 }
 
-function holdersAfter(now: RingPlan, change: Change): readonly Holder[] {
+function spareOf(plan: RingPlan, isUsable: (id: string) => boolean): number {
+  const { needed } = plan.inspection;
+  const usable = plan.holders.map(({ id, state }) => state === 'ACTIVE' && isUsable(id));
+  let fewest = plan.rf;
+  eachRange(plan, (_from, _to, range) => {
+    const { length } = replicasOf(plan, range).filter((position) => usable[position]);
+    if (length >= needed) fewest = Math.min(fewest, length);
+  });
+  return fewest - needed;
+}
+
+/** The instances of a ring after a change. Those of a lost zone stay in it. */
+export function holdersAfter(
+  now: Pick<RingPlan, 'holders' | 'zoneAware'>,
+  change: Change,
+): readonly Holder[] {
   const { holders } = now;
   switch (change.type) {
     case 'add':

@@ -32,15 +32,16 @@ const journal = endpoint({
   answer: journalSchema,
   run: ({ watch, query }) => {
     const { id, limit } = query;
+    const names = watch.instanceNames;
     const recent = watch.kv.journal.entries();
     // One rollout of a large cluster fills the journal, and must not erase an outage.
     const kept = new Set(recent);
     const older = [...watch.verdicts.writes.entries, ...watch.verdicts.queries.entries]
       .filter((entry) => !kept.has(entry))
       .sort((a, b) => b.unixMs - a.unixMs);
-    const entries = journalViews([...recent, ...older])
+    const entries = journalViews([...recent, ...older], names)
       .filter(({ t }) => t >= (query.from ?? 0) && t <= (query.to ?? t))
-      .filter((entry) => id === undefined || isMemberOf(entry.id, id))
+      .filter((entry) => id === undefined || isMemberOf(entry.id, names.of(id)))
       .slice(0, limit);
     return { startedAt: watch.startUnixMs, entries } satisfies JournalView;
   },

@@ -6,13 +6,13 @@ import { historyEndpoints } from './history.ts';
 import { productEndpoint } from './product.ts';
 import { ringEndpoints } from './ring.ts';
 import { storeEndpoints } from './store.ts';
-import { tasksEndpoint } from './tasks.ts';
+import { taskEndpoints } from './tasks.ts';
 import { valueEndpoints } from './values.ts';
 
 /** Everything below `/api/v1` but Pyroscope's own routes and the OpenAPI document, which is made of this list. */
 export const endpoints: readonly Endpoint[] = [
   ...ringEndpoints,
-  tasksEndpoint,
+  ...taskEndpoints,
   productEndpoint,
   ...historyEndpoints,
   ...storeEndpoints,

@@ -1,0 +1,103 @@
+import { expect, test } from 'vitest';
+import { troubleOver } from '../../web/model/journal.ts';
+import { verdictOf } from '../../web/model/verdict.ts';
+import { SimCluster } from '../support/cluster.ts';
+import { host, pagesOf } from '../support/pages.ts';
+import { run } from '../support/run-verb.ts';
+
+const MINUTE_MS = 60_000;
+
+/** Servers on one machine, which start 35 s apart. Their members all have the machine's name. */
+async function servers(ids: readonly string[]) {
+  const cluster = new SimCluster();
+  const start = async (id: string) => {
+    const memberlist = { nodeName: 'vm', randomizeNodeName: true };
+    const server = cluster.add(id, { config: { memberlist } });
+    await cluster.during(server.start());
+    await cluster.runtime.runFor(35_000);
+    return server;
+  };
+  const all = [];
+  for (const id of ids) all.push(await start(id));
+  const app = await pagesOf(all.at(-1), cluster).ready();
+  const get = async (path: string) =>
+    (await app.inject({ url: `/api/v1/${path}`, headers: { host } })).json();
+  return {
+    cluster,
+    all,
+    app,
+    get,
+    start,
+    kill: (server) => cluster.network.kill(server.ip),
+    stop: (server) => cluster.during(server.member.leave()),
+    wait: (minutes: number) => cluster.runtime.runFor(minutes * MINUTE_MS),
+    verdict: async () => verdictOf(await get('cluster')),
+    trouble: async () => troubleOver((await get('journal')).entries),
+  };
+}
+
+test('a crashed server stays missing beside later peers, with the time of its crash, until it is forgotten', async () => {
+  const { cluster, all, app, get, kill, wait, verdict, trouble } = await servers([...'abcd']);
+  const crashedAt = cluster.runtime.clock.unixMs();
+  kill(all[0]);
+  await wait(10);
+  const { issues, total } = await get('cluster');
+  expect([total, issues]).toMatchObject([3, [{ kind: 'missing', ids: ['a'], crashed: true }]]);
+  expect(Math.abs(issues[0].since - crashedAt)).toBeLessThan(16_000);
+  expect(await verdict()).toMatchObject({ word: 'Degraded', headline: 'a is missing' });
+  expect((await run(app, 'ring show')).text).toMatch(/a is missing\. It has crashed/);
+  expect(await run(app, 'doctor cluster')).toEqual({
+    code: 1,
+    text: expect.stringContaining('a is missing'),
+  });
+  expect((await trouble()).at(-1).bad).toBe(1);
+  expect((await get('journal?id=a')).entries[0].kind).toBe('instanceDropped');
+
+  await cluster.during(run(app, 'ring forget a'));
+  await wait(0.1);
+  expect([(await verdict()).word, (await trouble()).at(-1).bad]).toEqual(['Healthy', 0]);
+});
+
+test.each([0.1, 5])(
+  'a server that starts %d minutes after a crash replaces it',
+  async (minutes) => {
+    const { all, kill, start, wait, verdict, trouble } = await servers([...'abcd']);
+    kill(all[0]);
+    await wait(minutes);
+    await start('e');
+    await wait(5);
+    expect([(await verdict()).word, (await trouble()).at(-1).bad]).toEqual(['Healthy', 0]);
+  },
+);
+
+test('a rollout that kills the old pod after the new one has started ends healthy', async () => {
+  const { all, kill, wait, verdict } = await servers([
+    'web-5d8f7c9b4-x7k2p',
+    'web-6c7b8d5f9-q9z4m',
+    'web-6c7b8d5f9-b5n8w',
+    'web-6c7b8d5f9-h2j6c',
+  ]);
+  kill(all[0]);
+  await wait(5);
+  expect((await verdict()).word).toBe('Healthy');
+});
+
+test('a scale-down ends healthy, while the restart gate still names what it waits for', async () => {
+  const { all, app, stop, wait, verdict } = await servers(['s-3', 's-2', 's-1', 's-0']);
+  await stop(all[0]);
+  await wait(1);
+  expect((await verdict()).headline).toBe('s-3 is missing');
+  await wait(4);
+  expect((await verdict()).word).toBe('Healthy');
+  expect((await run(app, 'ring show')).text).toContain('nothing, because s-3 left the ring');
+});
+
+test('the journal names a member by its instance, and counts it once', async () => {
+  const { all, get, kill, wait, trouble } = await servers([...'abc']);
+  kill(all[0]);
+  await wait(1.5);
+  const { entries } = await get('journal?id=a');
+  expect(entries.map(({ id, kind }) => `${id} ${kind}`)).toContain('a died');
+  expect(JSON.stringify([entries, (await get('cluster')).issues[0].accuser])).not.toContain('vm-');
+  expect(Math.max(...(await trouble()).map(({ bad }) => bad))).toBe(1);
+});
