@@ -28,7 +28,7 @@ export const counterGet: Verb = {
 export const counterAdd: Verb = {
   name: 'counter add',
   args: '<key> [amount]',
-  summary: 'Add an integer to a counter, and print its total',
+  summary: 'Add to a counter, and print its total',
   details: [
     'The default is 1. Put -- before a negative amount:',
     'ml-server counter add stock -- -5',

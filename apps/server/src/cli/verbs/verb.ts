@@ -52,7 +52,7 @@ const commonOptions = {
   ring: {
     type: 'string',
     value: '<name>',
-    help: "The ring, except for members, kv and counter. Default: the node's.",
+    help: "The ring, if the command has one. Default: the node's.",
   },
   url: {
     type: 'string',
