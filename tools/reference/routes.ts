@@ -99,7 +99,7 @@ async function servedRoutes(): Promise<ReadonlySet<string>> {
   subscribe('fastify.initialization', record);
   try {
     await withPages(async (app) => void (await app.ready()));
-    await serviceServer(unused).ready();
+    await serviceServer({ view: unused, dismiss: unused }).ready();
     consoleRoutes(baseServer(), { playground: { nodes: unused, turn: unused } });
   } finally {
     unsubscribe('fastify.initialization', record);
