@@ -87,14 +87,14 @@ test('a scale-down is no finding, but an address at which no member ever was is 
   expect(await attach(['10.9.9.9:7946']).findings()).toEqual(['no-report']);
 });
 
-test('the restart of one replica does not hide the crash of another', async () => {
+test.each(['c', 'd'])('the restart of c as %s does not hide the crash of b', async (name) => {
   const { runtime, all, attach, add } = await service();
   const { id } = all[1].cluster.self;
   all[1].kill();
   await runtime.runFor(60_000);
   await runtime.settle(all[2].cluster.shutdown());
   await runtime.runFor(5000);
-  await add('c');
+  await add(name);
   expect((await attach().look()).missing).toMatchObject([{ id }]);
 });
 
@@ -115,4 +115,20 @@ test('a replica that starts while another hangs replaces it', async () => {
   await add('d');
   await runtime.runFor(120_000);
   expect(await findings()).toEqual([]);
+});
+
+test('a replica that starts long after a scale-down replaces an earlier crash', async () => {
+  const { runtime, all, attach, add } = await service();
+  all[1].kill();
+  await runtime.runFor(60_000);
+  await runtime.settle(all[2].cluster.shutdown());
+  await runtime.runFor(300_000);
+  await add('d');
+  expect(await attach().findings()).toEqual([]);
+});
+
+test('lists a map that is open but empty', async () => {
+  const { all, attach } = await service();
+  all[0].cluster.map('flags');
+  expect((await attach().look()).maps).toMatchObject([{ name: 'flags', items: 0 }]);
 });

@@ -3,6 +3,7 @@ import { groupBy } from '../contract/group-by.ts';
 import type { ClusterWatch } from '../watch/cluster-watch.ts';
 import { type Departure, ORDINAL } from '../watch/departures.ts';
 import type { RingWatch } from '../watch/ring-watch.ts';
+import { RESTART_MS } from '../watch/succession.ts';
 import { forgetBlockedReason } from './forgetting.ts';
 import { holdsData } from './needs.ts';
 import { type ClusterSnapshot, isOverdue } from './snapshot.ts';
@@ -21,9 +22,6 @@ export interface Unavailable {
 }
 
 type Absent = Pick<Departure, 'id' | 'zone'> & Partial<Departure>;
-
-/** An instance that has left gracefully and is not back after this time was scaled down, unless it holds a product's data. */
-const RESTART_MS = 180_000;
 
 /** The instances that the restart gate waits for: they are out of their ring, and were neither replaced nor forgotten. */
 export function awaitedOf({ ring, observed }: ClusterSnapshot): readonly Departure[] {

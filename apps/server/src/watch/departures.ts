@@ -1,6 +1,6 @@
 import { InstanceDesc, RingDesc } from '@ml/ring/model';
 import { BoundedMap } from '@ml/runtime/internal';
-import { canReplace, SURGE_MS } from './succession.ts';
+import { canReplace, RESTART_MS, SURGE_MS } from './succession.ts';
 
 /** An instance that is no longer in its ring. */
 export interface Departure {
@@ -17,6 +17,18 @@ export interface Settlement {
   readonly id: string;
   /** Undefined if an operator has forgotten the instance. */
   readonly successor: string | undefined;
+}
+
+interface Awaited extends Departure {
+  /** An instance that registered at this time or later can replace it. */
+  readonly successorsFromUnixMs: number;
+}
+
+/** A new instance that was taken for the late successor of one that was scaled down. */
+interface Refill {
+  readonly departure: Awaited;
+  readonly successor: string;
+  readonly startedUnixMs: number;
 }
 
 /** Names that are remembered in each of the lists. */
@@ -41,14 +53,11 @@ export function forgottenTombstone(id: string, stored: RingDesc, unixMs: number)
  * forgotten. One without an ordinal comes back under another name, so a new instance replaces it.
  */
 export class Departures {
-  /** An instance that registered at `successorsFromUnixMs` or later can replace the missing one. */
-  readonly #missing = new BoundedMap<string, Departure & { readonly successorsFromUnixMs: number }>(
-    MAX_REMEMBERED,
-  );
-  /** When each new instance registered, until it replaces one. */
+  readonly #missing = new BoundedMap<string, Awaited>(MAX_REMEMBERED);
+  /** When each new instance registered, until it replaces one. It may have gone again before the ring drops a crashed one. */
   readonly #newcomers = new BoundedMap<string, number>(MAX_REMEMBERED);
-  /** Instances that were forgotten or replaced, and when. */
-  readonly #settled = new BoundedMap<string, number>(MAX_REMEMBERED);
+  /** Instances that were forgotten or replaced. */
+  readonly #settled = new BoundedMap<string, Refill | undefined>(MAX_REMEMBERED);
   #seen: RingDesc = RingDesc.empty;
   /** Most changes of a ring are heartbeats, which replace nobody. */
   #hasChanged: boolean = false;
@@ -56,7 +65,7 @@ export class Departures {
 
   /** The earliest first. */
   get missing(): readonly Departure[] {
-    return [...this.#missing.values()];
+    return this.#earliestFirst();
   }
 
   /** Whether an instance is known not to return. */
@@ -87,14 +96,18 @@ export class Departures {
       if (old === undefined)
         this.#depart(entry, Math.min(unixMs, entry.heartbeatUnixS * 1000), false);
       else if (!old.isLeft) this.#depart(old, unixMs, wasSilent(old.id));
-      if (entry.addr === FORGOTTEN) this.#settle(entry.id, unixMs);
+      if (entry.addr === FORGOTTEN) this.#settle(entry.id);
     }
     // Without a tombstone: the key was deleted, or this node was cut off for longer than tombstones last.
     for (const [at, old] of before.instances.entries()) {
       if (stored.instances[at] !== old && !old.isLeft && !stored.has(old.id))
         this.#depart(old, unixMs, wasSilent(old.id));
     }
-    if (this.#hasChanged) this.#replace(unixMs);
+    if (this.#hasChanged) this.#replace();
+  }
+
+  #earliestFirst(): readonly Awaited[] {
+    return [...this.#missing.values()].sort((a, b) => a.unixMs - b.unixMs);
   }
 
   #arrive({ id, registeredUnixS }: InstanceDesc, seenUnixMs: number): void {
@@ -107,7 +120,6 @@ export class Departures {
   #depart(instance: InstanceDesc, unixMs: number, wasSilent: boolean): void {
     const { id, zone, state, heartbeatUnixS, registeredUnixS } = instance;
     this.#hasChanged = true;
-    this.#newcomers.delete(id);
     if (this.#settled.has(id)) return;
     const lastSeenUnixMs = Math.min(unixMs, heartbeatUnixS * 1000);
     const crashedUnixMs = wasSilent && state !== 'LEAVING' ? lastSeenUnixMs : undefined;
@@ -118,31 +130,45 @@ export class Departures {
     );
     const successorsFromUnixMs = Math.max(lastSeenUnixMs - SURGE_MS, afterStart);
     this.#missing.set(id, { id, zone, unixMs, crashedUnixMs, successorsFromUnixMs });
+    if (crashedUnixMs !== undefined) this.#undoRefills(crashedUnixMs);
   }
 
-  #settle(id: string, unixMs: number, successor?: string): void {
+  /** A ring drops a crashed instance after minutes. Its successor may by then have been matched with an old scale-down. */
+  #undoRefills(crashedUnixMs: number): void {
+    for (const [id, refill] of this.#settled) {
+      if (refill === undefined || refill.startedUnixMs <= crashedUnixMs) continue;
+      this.#settled.delete(id);
+      this.#missing.set(id, refill.departure);
+      this.#newcomers.set(refill.successor, refill.startedUnixMs);
+    }
+  }
+
+  #settle(id: string, successor?: string, refill?: Refill): void {
     if (this.#missing.get(id)?.crashedUnixMs !== undefined)
       this.#settlements.push({ id, successor });
     this.#missing.delete(id);
-    this.#settled.set(id, unixMs);
+    this.#settled.set(id, refill);
   }
 
-  #replace(unixMs: number): void {
+  #replace(): void {
     this.#hasChanged = false;
     // The latest first: an instance that restarts under a new name must not hide an earlier crash.
-    for (const departure of [...this.#missing.values()].reverse()) {
-      const { id, crashedUnixMs, successorsFromUnixMs } = departure;
+    for (const departure of this.#earliestFirst().toReversed()) {
+      const { id, unixMs, crashedUnixMs, successorsFromUnixMs } = departure;
       if (ORDINAL.test(id)) continue;
-      const [successor] =
+      const [successor, startedUnixMs = 0] =
         [...this.#newcomers].find(
           ([name, startedUnixMs]) =>
+            name !== id &&
             startedUnixMs >= successorsFromUnixMs &&
-            (crashedUnixMs === undefined ||
-              canReplace({ name, startedUnixMs }, { name: id, lastSeenUnixMs: crashedUnixMs })),
+            (crashedUnixMs === undefined
+              ? this.#seen.get(name)?.isLeft === false
+              : canReplace({ name, startedUnixMs }, { name: id, lastSeenUnixMs: crashedUnixMs })),
         ) ?? [];
       if (successor === undefined) continue;
       this.#newcomers.delete(successor);
-      this.#settle(id, unixMs, successor);
+      const isRefill = crashedUnixMs === undefined && startedUnixMs - unixMs >= RESTART_MS;
+      this.#settle(id, successor, isRefill ? { departure, successor, startedUnixMs } : undefined);
     }
   }
 }

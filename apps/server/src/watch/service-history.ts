@@ -1,6 +1,6 @@
 import type { Survey } from '@ml/cluster/internal';
 import { BoundedMap } from '@ml/runtime/internal';
-import { canReplace } from './succession.ts';
+import { canReplace, RESTART_MS } from './succession.ts';
 
 /** As many as one survey asks, and as many again that have gone. */
 const MAX_PROCESSES = 4000;
@@ -34,7 +34,7 @@ export class ServiceHistory {
       .filter(hasGone)
       .sort((a, b) => b.lastSeenUnixMs - a.lastSeenUnixMs)
       .filter((gone) => !findsSuccessor(gone, isRestart))
-      .filter((gone) => gone.state === 'lost' && !findsSuccessor(gone, canReplace))
+      .filter((gone) => !findsSuccessor(gone, isReplacement) && gone.state === 'lost')
       .reverse();
   }
 
@@ -98,6 +98,13 @@ export class ServiceHistory {
 
 function hasGone({ state }: Process): boolean {
   return state === 'left' || state === 'lost';
+}
+
+/** Whether a process has come for one of another name and address. One that starts long after a scale-down has not. */
+function isReplacement(next: Process, gone: Process): boolean {
+  if (gone.state === 'lost') return canReplace(next, gone);
+  const afterMs = next.startedUnixMs - gone.lastSeenUnixMs;
+  return afterMs > 0 && afterMs < RESTART_MS;
 }
 
 /** Whether a process has taken another's place. At the same address it may start before the others notice the end. */

@@ -1,5 +1,7 @@
 /** A Deployment starts a new pod up to this long before the old one stops. */
 export const SURGE_MS = 120_000;
+/** A process that has left gracefully and has no successor after this time was scaled down. */
+export const RESTART_MS = 180_000;
 
 /** The name of a Deployment's pod: the Deployment, the hash of the pod template, and five random characters. */
 const DEPLOYMENT_POD = /^(.+)-([a-z0-9]{6,10})-[a-z0-9]{5}$/;

@@ -101,3 +101,36 @@ test('the journal names a member by its instance, and counts it once', async () 
   expect(JSON.stringify([entries, (await get('cluster')).issues[0].accuser])).not.toContain('vm-');
   expect(Math.max(...(await trouble()).map(({ bad }) => bad))).toBe(1);
 });
+
+test('a crashed server is replaced at once, also after an earlier scale-down', async () => {
+  const { all, kill, start, stop, wait, verdict } = await servers([...'abcd']);
+  await wait(2);
+  await stop(all[1]);
+  await wait(4);
+  kill(all[0]);
+  await wait(0.1);
+  await start('e');
+  await wait(5);
+  expect((await verdict()).word).toBe('Healthy');
+});
+
+test('a crashed server stays replaced if its successor is rolled out before the ring drops it', async () => {
+  const { all, kill, start, stop, wait, verdict } = await servers([...'abcd']);
+  kill(all[0]);
+  await wait(0.1);
+  await stop(await start('e'));
+  await start('f');
+  await wait(5);
+  expect((await verdict()).word).toBe('Healthy');
+});
+
+test('a restart under a new name does not hide a crash', async () => {
+  const { all, kill, start, stop, wait, verdict } = await servers([...'abcd']);
+  await wait(2);
+  kill(all[0]);
+  await wait(0.1);
+  await stop(all[1]);
+  await start('e');
+  await wait(5);
+  expect((await verdict()).headline).toBe('a is missing');
+});
