@@ -45,9 +45,9 @@ export function count(n: number, noun: string): string {
   return `${grouped(n)} ${noun}${n === 1 ? '' : 's'}`;
 }
 
-/** A whole number with thin spaces between thousands. */
+/** A whole number with narrow spaces between thousands, at which no line breaks. */
 export function grouped(n: number): string {
-  return n.toLocaleString('en').replaceAll(',', '\u2009');
+  return n.toLocaleString('en').replaceAll(',', '\u202f');
 }
 
 /** A number of bytes in a readable unit: `1.5 KiB`. */
