@@ -75,7 +75,7 @@ test('dragging zooms, and a click on a lane shows its log', async () => {
   await page.mouse.down();
   await page.mouse.move(x + width * 0.602, y + 10);
   await page.mouse.up();
-  expect(await page.textContent('#range')).toBe('1:40 to 3:00');
+  expect(await page.textContent('#range')).toBe('100s to 180s');
   expect(await page.locator('.label').allTextContents()).toEqual([
     'members == 4 after 10s',
     'kill node-2',
@@ -87,7 +87,7 @@ test('dragging zooms, and a click on a lane shows its log', async () => {
   await page.click('[data-check]');
   expect(await page.textContent('#log .current')).toContain('Failed: members == 4 after 10s');
   await page.click('#zoom-all');
-  expect(await page.textContent('#range')).toBe('0:00 to 5:00');
+  expect(await page.textContent('#range')).toBe('0s to 300s');
 });
 
 test('a failed total has a time and a Show button, in the unit of its row', async () => {

@@ -39,22 +39,11 @@ function element(tag, className, ...children) {
   return made;
 }
 
-/** Virtual time as `1:05`, `2:00:00` or `0:29.200`. @param {number} ms @param {number} digits */
+/** Virtual time as the report's texts give it: `165s`, `29.200s`. @param {number} ms @param {number} digits */
 function clock(ms, digits = 0) {
   const whole = Math.round(ms);
-  const [hours, minutes, seconds] = [
-    whole / 3_600_000,
-    (whole / 60_000) % 60,
-    (whole / 1000) % 60,
-  ].map(Math.floor);
-  const two = (/** @type {unknown} */ value) => String(value).padStart(2, '0');
-  const fraction =
-    digits > 0
-      ? `.${String(whole % 1000)
-          .padStart(3, '0')
-          .slice(0, digits)}`
-      : '';
-  return `${endMs >= 3_600_000 ? `${hours}:${two(minutes)}` : minutes}:${two(seconds)}${fraction}`;
+  const truncated = whole - (whole % 10 ** (3 - digits));
+  return `${(truncated / 1000).toFixed(digits)}s`;
 }
 
 /** Where a time is on the axis, from 0 to 1. @param {number} ms */

@@ -102,6 +102,30 @@ describe('ml-sim sweep', () => {
     expect(bestRows(deaths, rows)).toEqual([]);
   });
 
+  test("compares a product's outages, also if no row passes", async () => {
+    const product = join(folder, 'pyroscope.yaml');
+    writeFileSync(
+      product,
+      `description: A partition.
+product: pyroscope
+nodes: [{ name: node, count: 3 }]
+duration: 6m
+timeline: [{ at: 1m, partition: [node-2, rest], for: 3m }]
+assert: [writes succeed between 1m and 5m]
+`,
+    );
+    const { out } = await mlSim([
+      'sweep',
+      product,
+      '--vary',
+      'memberlist.rejoin_interval=0s,10s',
+      '--workers',
+      '1',
+    ]);
+    expect(out).toMatch(/held +write outage +query outage/);
+    expect(out).toMatch(/ 10s +0\/1 +[\d.]+s \* +[\d.]+s \* +[\d.]+s {3}/);
+  });
+
   test('counts the runs that broke each assertion', () => {
     const runs = ['a', 'b'].map((broken, seed) => ({
       cell: { seed },

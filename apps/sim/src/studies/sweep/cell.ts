@@ -1,7 +1,8 @@
 import { parseAssertion, type Verdict } from '../../checks/assertion.ts';
 import { bytesPerNodeS, durationsOf } from '../../checks/figures.ts';
-import type { Findings } from '../../checks/findings.ts';
+import type { Findings, RequestPath } from '../../checks/findings.ts';
 import type { HistogramSummary } from '../../checks/histogram.ts';
+import { sum } from '../../mean.ts';
 import type { Progress, RunResult } from '../../scenario/result.ts';
 import { runScenario } from '../../scenario/run.ts';
 import { readScenario } from '../../scenario/scenario.ts';
@@ -33,6 +34,8 @@ export interface CellOutcome {
   readonly endMs: number;
   /** Whether the run injected a fault. */
   readonly hasFaults: boolean;
+  /** How long some writes or queries failed, in milliseconds. */
+  readonly outageMs?: Readonly<Record<RequestPath, number | undefined>> | undefined;
   readonly executedEvents: number;
   /** Propagation of the workload's writes, including those that never arrived. */
   readonly propagation: HistogramSummary;
@@ -86,15 +89,18 @@ export async function runCell(
 }
 
 function outcomeOf(result: RunResult, heartbeats: HeartbeatFigures | undefined): CellOutcome {
-  const { samples, verdicts, undecided = [], warnings = [] } = result;
+  const { samples, verdicts, undecided = [], warnings = [], outages } = result;
   const findings = { samples, ...result.findings };
   const { totals, endMs } = findings;
+  const outageMs = (path: RequestPath): number | undefined =>
+    outages?.[path] && sum(outages[path].periods.map(({ lengthMs }) => lengthMs));
   return {
     verdicts,
     undecided,
     warnings,
     endMs,
     hasFaults: findings.healedAtMs > 0,
+    outageMs: outages && { writes: outageMs('writes'), queries: outageMs('queries') },
     executedEvents: result.executedEvents,
     propagation: durationsOf(findings, 'propagation'),
     heartbeats,

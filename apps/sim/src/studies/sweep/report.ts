@@ -189,7 +189,9 @@ function tableOf(report: SweepReport): Required<Table> {
     ...varied.map(({ path }) => path.replace(/^memberlist\./, '')),
     ...(checks ? ['held'] : []),
   ];
-  const best = columns.map((column) => new Set(bestRows(column, rows.filter(hasPassed), rows)));
+  const passed = rows.filter(hasPassed);
+  const ranked = passed.length > 0 ? passed : rows;
+  const best = columns.map((column) => new Set(bestRows(column, ranked, rows)));
   const body = rows.map((row) => [
     ...valuesOf(row),
     ...(checks ? [`${row.held}/${seeds.length}`] : []),
@@ -204,7 +206,7 @@ function tableOf(report: SweepReport): Required<Table> {
       return row && best[column - labels.length]?.has(row) ? 'best' : undefined;
     },
     notes: [
-      '★: the best value of its column among the rows that passed, unless all are equal',
+      `★: the best value of its column${ranked === passed ? ' among the rows that passed' : ''}, unless all are equal`,
       ...columns.flatMap(({ title, meaning }) => (meaning ? [`${title}: ${meaning}`] : [])),
     ],
   };

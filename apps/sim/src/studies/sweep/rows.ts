@@ -22,6 +22,9 @@ export interface SweepRow {
   /** Mean over all seeds; undefined when the scenario has no workload. */
   readonly p50Ms: number | undefined;
   readonly p99Ms: number | undefined;
+  /** How long some writes or queries failed. Mean over all seeds; undefined if no node serves them. */
+  readonly writeOutageMs: number | undefined;
+  readonly queryOutageMs: number | undefined;
   /** The largest age of a heartbeat in any run. */
   readonly oldestHeartbeatMs: number;
   /** Mean over all seeds. */
@@ -57,6 +60,8 @@ export function sweepRow(settings: readonly string[], runs: readonly CellResult[
     hasFaults: outcomes.some(({ hasFaults }) => hasFaults),
     p50Ms: meanOfAny(measured.map(({ propagation }) => propagation.p50)),
     p99Ms: meanOfAny(measured.map(({ propagation }) => propagation.p99)),
+    writeOutageMs: meanOfAny(outcomes.flatMap(({ outageMs }) => outageMs?.writes ?? [])),
+    queryOutageMs: meanOfAny(outcomes.flatMap(({ outageMs }) => outageMs?.queries ?? [])),
     oldestHeartbeatMs: outcomes.reduce((most, each) => Math.max(most, each.oldestHeartbeatMs), 0),
     bytesPerNodeS: meanOfAny(outcomes.map(({ bytesPerNodeS }) => bytesPerNodeS)) ?? 0,
     deaths: outcomes.reduce((sum, { deaths }) => sum + deaths, 0),
