@@ -10,7 +10,7 @@ import { problem, refuse } from './data-access.ts';
 import type { OtherContent } from './endpoint.ts';
 import { sendEvents } from './event-stream.ts';
 
-/** Proxies end a stream that is silent, often after a minute. Writing also finds out that a watcher's machine is gone. */
+/** Proxies close an idle stream, often after a minute. A keep-alive also detects a client whose machine is gone. */
 const KEEP_ALIVE_MS = 15_000;
 const MAX_WATCHERS = 100;
 
