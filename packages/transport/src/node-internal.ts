@@ -3,5 +3,5 @@
 export { nodeInterfaces } from './node-interfaces.ts';
 export { listenFault, listenOptions } from './node-listen.ts';
 export { certificateFaults } from './tcp/node-certificate-faults.ts';
-export { hideSecret, PLAINTEXT, secretEntries } from './tcp/secret.ts';
-export { parseSecret } from './tcp/secret-text.ts';
+export { hideSecret, PLAINTEXT, secretEntries } from './tls/secret.ts';
+export { parseSecret } from './tls/secret-text.ts';

@@ -15,7 +15,7 @@ import { isHostName } from './host-names.ts';
 import { parseIp } from './ip.ts';
 import { createTransport } from './tcp/node-tcp-transport.ts';
 import type { TcpTransportOptions } from './tcp/options.ts';
-import { hideSecret, secretFault } from './tcp/secret.ts';
+import { hideSecret, secretFault } from './tls/secret.ts';
 import type { Address, ClosableTransport, Network } from './transport.ts';
 
 /** The addresses that a process listens on and advertises, and how it secures connections. All are optional. */

@@ -6,7 +6,7 @@ import tls from 'node:tls';
 import { Server } from 'socket.io';
 import { io as client } from 'socket.io-client';
 import { describe, test } from 'vitest';
-import { deriveIdentity } from '../../../transport/src/tcp/node-secret-certificate.ts';
+import { deriveIdentity } from '../../../transport/src/tls/node-secret-certificate.ts';
 import { socketIoAdapter } from '../../src/adapters/socket-io/socket-io.ts';
 import { joinCluster } from '../../src/index.ts';
 

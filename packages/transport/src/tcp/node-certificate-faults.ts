@@ -1,6 +1,6 @@
 // A module of its own, so that the package's public declarations compile without @types/node.
-import { faultsOf } from './node-tls-faults.ts';
-import { parseCredentials, readTlsFiles } from './node-tls-files.ts';
+import { faultsOf } from '../tls/node-tls-faults.ts';
+import { parseCredentials, readTlsFiles } from '../tls/node-tls-files.ts';
 import { type TcpTransportSettings, tcpTransportDefaults } from './options.ts';
 
 /**

@@ -3,8 +3,8 @@ import type { Socket } from 'node:net';
 import { setImmediate as setNodeImmediate } from 'node:timers';
 import { errorCode } from '@ml/runtime/internal';
 import { type DialFailure, StreamError } from '../errors.ts';
+import type { Security } from '../tls/node-security.ts';
 import type { Address } from '../transport.ts';
-import type { Security } from './node-security.ts';
 import type { SocketEvents, SocketFailure, TcpSocket } from './sockets.ts';
 
 /** How long a finished TLS connection waits for the session tickets of a blocked peer. A handshake has the same limit. */

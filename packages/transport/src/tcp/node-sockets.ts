@@ -2,10 +2,10 @@ import { connect } from 'node:net';
 import { connect as connectTls } from 'node:tls';
 import { nodeRuntime } from '@ml/runtime/node';
 import { formatAddress } from '../address.ts';
+import type { Security } from '../tls/node-security.ts';
+import { TlsSessions } from '../tls/node-tls-sessions.ts';
 import { listen } from './node-listener.ts';
-import type { Security } from './node-security.ts';
 import { NodeTcpSocket } from './node-socket.ts';
-import { TlsSessions } from './node-tls-sessions.ts';
 import type { TcpSockets } from './sockets.ts';
 
 /** With TLS, how long to wait for the receiver of a packet to close the connection. See packet-sender.ts. */

@@ -7,7 +7,7 @@ import { nodeRuntime } from '@ml/runtime/node';
 import { describe, expect, test } from 'vitest';
 import { createTcpTransport } from '../../src/node.ts';
 import { listenFault } from '../../src/node-listen.ts';
-import { deriveIdentity } from '../../src/tcp/node-secret-certificate.ts';
+import { deriveIdentity } from '../../src/tls/node-secret-certificate.ts';
 import { type LoopbackMember, loopbackMember } from '../helpers/loopback-member.ts';
 import { loopback, withTls } from '../helpers/options.ts';
 import { freePort, until } from '../helpers/real.ts';

@@ -1,7 +1,7 @@
 import { seededRandom } from '@ml/runtime';
 import { expect, test } from 'vitest';
-import { secretEntries, secretFault } from '../../src/tcp/secret.ts';
-import { ambiguityOf, parseSecret } from '../../src/tcp/secret-text.ts';
+import { secretEntries, secretFault } from '../../src/tls/secret.ts';
+import { ambiguityOf, parseSecret } from '../../src/tls/secret-text.ts';
 
 const OLD = '6f1d0c7be2a94c58a3b07d91e45f28c6';
 const NEXT = 'b83e5a19c7d2406f9e1b4c8a70d3f562';

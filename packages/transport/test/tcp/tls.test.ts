@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { TlsConfigError } from '../../src/errors.ts';
 import { tcpTransportDefaults } from '../../src/tcp/options.ts';
-import { readTlsPolicy } from '../../src/tcp/tls.ts';
+import { readTlsPolicy } from '../../src/tls/tls.ts';
 
 /** `tls.CipherSuites` and `tls.InsecureCipherSuites` of Go. */
 const GO_CIPHER_SUITES = [
