@@ -7,7 +7,7 @@ import {
   judgeQueries,
   type ReplicationSnapshot,
 } from '../../apps/server/src/verdicts/judgement.ts';
-import { ownersOf } from '../../apps/server/src/verdicts/owners-view.ts';
+import { ownersOf } from '../../apps/server/src/verdicts/views/owners-view.ts';
 import { BUILD_LIMIT_MS, goBinary } from '../harness/build.ts';
 import { RingOracle } from '../harness/ring-oracle.ts';
 import { compareRestarts } from '../harness/verdict-restarts.ts';

@@ -2,7 +2,7 @@ import { observeCluster } from '@ml/cluster/internal';
 import { StaticResolver } from '@ml/dns-discovery/testing';
 import { expect, test } from 'vitest';
 import { World } from '../../../packages/cluster/test/support/world.ts';
-import { serviceView } from '../src/verdicts/service-view.ts';
+import { serviceView } from '../src/verdicts/views/service-view.ts';
 import { ServiceHistory } from '../src/watch/service-history.ts';
 
 test('a busy member is one finding with its lag, also when only its peers can say so', () => {

@@ -3,12 +3,12 @@ import type { Scenario } from '../../demo/script.ts';
 import { ScriptedCluster } from '../../demo/scripted-cluster.ts';
 import { keyShare } from '../../src/contract/format.ts';
 import { nowOf, ringOf } from '../../src/http/api/which-ring.ts';
-import { clusterView } from '../../src/verdicts/cluster-view.ts';
-import { instanceViews } from '../../src/verdicts/instance-view.ts';
 import { planRing } from '../../src/verdicts/plan/ring-plan.ts';
 import { decodeTokens, holdersOf } from '../../src/verdicts/plan/token-table.ts';
 import { snapshotOf } from '../../src/verdicts/snapshot.ts';
-import { tokensBytes } from '../../src/verdicts/tokens-view.ts';
+import { clusterView } from '../../src/verdicts/views/cluster-view.ts';
+import { instanceViews } from '../../src/verdicts/views/instance-view.ts';
+import { tokensBytes } from '../../src/verdicts/views/tokens-view.ts';
 import { consequencesOf } from '../../web/model/forgetting.ts';
 
 /** What the console knows at the end of a scenario. */

@@ -3,7 +3,7 @@ import { ringCodec } from '@ml/ring';
 import { ProblemError } from '../../contract/problem.ts';
 import type { StoreEntry } from '../../contract/schema/store.ts';
 import { VALUES_KEY } from '../../contract/values-key.ts';
-import { storeEntries } from '../../verdicts/store-view.ts';
+import { storeEntries } from '../../verdicts/views/store-view.ts';
 import type { ClusterWatch } from '../../watch/cluster-watch.ts';
 
 /** A key that was written in this time is in use. */

@@ -9,8 +9,8 @@ import {
   verdictsSchema,
 } from '../../../contract/schema/history.ts';
 import { isMemberOf } from '../../../member/member-name.ts';
-import { journalViews } from '../../../verdicts/journal-view.ts';
-import { seriesView } from '../../../verdicts/series-view.ts';
+import { journalViews } from '../../../verdicts/views/journal-view.ts';
+import { seriesView } from '../../../verdicts/views/series-view.ts';
 import { type Endpoint, endpoint } from '../endpoint.ts';
 import { sendEvents } from '../event-stream.ts';
 import { ringOf } from '../which-ring.ts';

@@ -1,20 +1,20 @@
 import { nearestIds } from '@ml/ring/model';
 import { assertNever } from '@ml/runtime/internal';
-import { ProblemError, type ProblemInit } from '../contract/problem.ts';
-import type { SafeToRestart } from '../contract/schema/restart.ts';
-import type { AskReady } from '../watch/ready-probe.ts';
-import { onlyInUse } from './in-use.ts';
-import { needsOf } from './needs.ts';
-import { servicePart } from './pods.ts';
-import { askReadiness, type Readiness } from './readiness.ts';
+import { ProblemError, type ProblemInit } from '../../contract/problem.ts';
+import type { SafeToRestart } from '../../contract/schema/restart.ts';
+import type { AskReady } from '../../watch/ready-probe.ts';
+import { onlyInUse } from '../in-use.ts';
+import { needsOf } from '../needs.ts';
+import { servicePart } from '../pods.ts';
+import { askReadiness, type Readiness } from '../readiness.ts';
+import { named, sentence } from '../ring-words.ts';
+import { allRings, type ClusterSnapshot } from '../snapshot.ts';
+import { awaitedOf, type Unavailable } from '../unavailable.ts';
 import { type Refusal, type RestartOptions, Restarts, type Target } from './restart.ts';
 import { checkPod } from './restart-pods.ts';
 import { cannotTell, failsAlready, IF_UNREACHABLE, notSafe } from './restart-problems.ts';
 import { checkRingless, type RinglessRequest } from './restart-ringless.ts';
 import { uncertaintyOf } from './restart-uncertainty.ts';
-import { named, sentence } from './ring-words.ts';
-import { allRings, type ClusterSnapshot } from './snapshot.ts';
-import { awaitedOf, type Unavailable } from './unavailable.ts';
 
 /** A new node learns of departures from their tombstones. It relies on this share of their lifetime. */
 const LOOKBACK_SHARE = 0.8;

@@ -1,6 +1,6 @@
 import { RingDesc } from '@ml/ring/model';
-import type { Needs } from '../products/facts.ts';
-import { inspect } from '../watch/ring-watch.ts';
+import type { Needs } from '../../products/facts.ts';
+import { inspect } from '../../watch/ring-watch.ts';
 import {
   healthyOf,
   type IsDown,
@@ -8,9 +8,9 @@ import {
   judgeQueries,
   judgeWrites,
   voterMargin,
-} from './judgement.ts';
-import type { ClusterSnapshot } from './snapshot.ts';
-import { missingOf } from './unavailable.ts';
+} from '../judgement.ts';
+import type { ClusterSnapshot } from '../snapshot.ts';
+import { missingOf } from '../unavailable.ts';
 
 /** With more instances out of a ring that extends, the gate stays closed: each combination builds a ring. */
 const MAX_COMBINED = 4;

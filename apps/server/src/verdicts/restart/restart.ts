@@ -1,13 +1,11 @@
-import type { Awaited } from '../contract/schema/common.ts';
-import type { Needs } from '../products/facts.ts';
-import { irreplaceablePods } from './components.ts';
-import { judgeRestarts } from './judgement.ts';
-import { holdsData, needsOf, ownNeeds } from './needs.ts';
-import { productView } from './product-view.ts';
-import { failureOf, losesMajority } from './restart-failure.ts';
-import { possibleOutage, type Uncertainty, uncertaintyOf } from './restart-uncertainty.ts';
-import { failureReasons, named, productFails } from './ring-words.ts';
-import type { ClusterSnapshot } from './snapshot.ts';
+import type { Awaited } from '../../contract/schema/common.ts';
+import type { Needs } from '../../products/facts.ts';
+import { irreplaceablePods } from '../components.ts';
+import { judgeRestarts } from '../judgement.ts';
+import { holdsData, needsOf, ownNeeds } from '../needs.ts';
+import { productView } from '../product-view.ts';
+import { failureReasons, named, productFails } from '../ring-words.ts';
+import type { ClusterSnapshot } from '../snapshot.ts';
 import {
   asUnavailable,
   awaitedOf,
@@ -15,7 +13,9 @@ import {
   servesNothing,
   type Unavailable,
   unavailableOf,
-} from './unavailable.ts';
+} from '../unavailable.ts';
+import { failureOf, losesMajority } from './restart-failure.ts';
+import { possibleOutage, type Uncertainty, uncertaintyOf } from './restart-uncertainty.ts';
 
 /** An instance, or the instances of a zone. */
 export interface Target {

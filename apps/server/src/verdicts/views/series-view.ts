@@ -1,5 +1,5 @@
-import type { SeriesView } from '../contract/schema/history.ts';
-import { type Sample, SERIES_STEP_MS, type Series } from '../watch/series.ts';
+import type { SeriesView } from '../../contract/schema/history.ts';
+import { type Sample, SERIES_STEP_MS, type Series } from '../../watch/series.ts';
 
 /** The answer of `/series`. */
 export function seriesView(

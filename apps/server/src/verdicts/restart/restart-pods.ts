@@ -1,18 +1,18 @@
-import { ProblemError } from '../contract/problem.ts';
-import type { SafeToRestart } from '../contract/schema/restart.ts';
-import { componentsOfPod } from '../products/components.ts';
-import { ORDINAL } from '../watch/departures.ts';
-import type { Pod, ServiceState } from '../watch/pod-watch.ts';
-import { REFUSED } from '../watch/ready-probe.ts';
-import { troubleOf } from './evidence.ts';
-import { notInUse } from './in-use.ts';
-import { quorumOf } from './judgement.ts';
-import { isReady, servicePart, sizeOf } from './pods.ts';
+import { ProblemError } from '../../contract/problem.ts';
+import type { SafeToRestart } from '../../contract/schema/restart.ts';
+import { componentsOfPod } from '../../products/components.ts';
+import { ORDINAL } from '../../watch/departures.ts';
+import type { Pod, ServiceState } from '../../watch/pod-watch.ts';
+import { REFUSED } from '../../watch/ready-probe.ts';
+import { troubleOf } from '../evidence.ts';
+import { notInUse } from '../in-use.ts';
+import { quorumOf } from '../judgement.ts';
+import { isReady, servicePart, sizeOf } from '../pods.ts';
+import { named, sentence } from '../ring-words.ts';
+import { type ClusterSnapshot, isPartitioned } from '../snapshot.ts';
 import { cannotTell, notSafe } from './restart-problems.ts';
 import { type RinglessRequest, refuseWhileFailing } from './restart-ringless.ts';
 import { uncertaintyOf } from './restart-uncertainty.ts';
-import { named, sentence } from './ring-words.ts';
-import { type ClusterSnapshot, isPartitioned } from './snapshot.ts';
 
 /**
  * The restart gate for a pod that does not gossip, by the last probe of its Service. Undefined for other targets.

@@ -1,8 +1,8 @@
 import { formatAddress } from '@ml/transport/internal';
-import type { MemberView } from '../contract/schema/instances.ts';
-import { httpAddressOf } from '../member/shared-settings.ts';
-import type { ClusterWatch } from '../watch/cluster-watch.ts';
-import { type MemberSnapshot, memberSnapshots } from '../watch/member-snapshots.ts';
+import type { MemberView } from '../../contract/schema/instances.ts';
+import { httpAddressOf } from '../../member/shared-settings.ts';
+import type { ClusterWatch } from '../../watch/cluster-watch.ts';
+import { type MemberSnapshot, memberSnapshots } from '../../watch/member-snapshots.ts';
 
 /** The answer of `/members`. */
 export function memberViews(watch: ClusterWatch): readonly MemberView[] {

@@ -1,10 +1,10 @@
-import type { InstanceDetails, InstanceView, MemberView } from '../contract/schema/instances.ts';
-import { forgetBlockedReason } from './forgetting.ts';
-import { instanceIssue } from './issues.ts';
-import { judgeKeys, shareOf } from './judgement.ts';
+import type { InstanceDetails, InstanceView, MemberView } from '../../contract/schema/instances.ts';
+import { forgetBlockedReason } from '../forgetting.ts';
+import { instanceIssue } from '../issues.ts';
+import { judgeKeys, shareOf } from '../judgement.ts';
+import { probedRestarts } from '../restart/probed-restarts.ts';
+import { allRings, type ClusterSnapshot, isHealthy } from '../snapshot.ts';
 import { memberView } from './member-view.ts';
-import { probedRestarts } from './probed-restarts.ts';
-import { allRings, type ClusterSnapshot, isHealthy } from './snapshot.ts';
 
 /** The answer of `/instances`. */
 export function instanceViews(snapshot: ClusterSnapshot): readonly InstanceView[] {

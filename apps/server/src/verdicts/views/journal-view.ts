@@ -1,6 +1,6 @@
 import type { JournalEntry } from '@ml/kv';
-import type { JournalEntryView } from '../contract/schema/history.ts';
-import type { InstanceNames } from '../watch/instance-names.ts';
+import type { JournalEntryView } from '../../contract/schema/history.ts';
+import type { InstanceNames } from '../../watch/instance-names.ts';
 
 /** The coarse states of members and instances. */
 const CONDITIONS: Readonly<Record<string, JournalEntryView['state']>> = {

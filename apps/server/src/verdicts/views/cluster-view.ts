@@ -1,16 +1,16 @@
 import { PartitionRingDesc, partitionRingCodec, partitionRingStatus } from '@ml/ring/partition';
-import type { ClusterView, ProductView, RingSummary } from '../contract/schema/cluster.ts';
-import type { ClusterWatch } from '../watch/cluster-watch.ts';
-import { actionOf } from './action.ts';
-import { availabilityOf, certainlyFails, fails, isBlind } from './availability.ts';
-import { causesOf } from './causes.ts';
-import { issuesOf } from './issues.ts';
-import { healthyOf, judgeKeys, judgePartitions, judgeSpare, shareOf } from './judgement.ts';
-import { probedRestarts, refusalWords } from './probed-restarts.ts';
-import { productView } from './product-view.ts';
-import { conflictOf, productFails, unreadable } from './ring-words.ts';
-import { assumptionsOf, assumptionText, settingsOf } from './settings-view.ts';
-import { allRings, type ClusterSnapshot, countHealthy } from './snapshot.ts';
+import type { ClusterView, ProductView, RingSummary } from '../../contract/schema/cluster.ts';
+import type { ClusterWatch } from '../../watch/cluster-watch.ts';
+import { actionOf } from '../action.ts';
+import { availabilityOf, certainlyFails, fails, isBlind } from '../availability.ts';
+import { causesOf } from '../causes.ts';
+import { issuesOf } from '../issues.ts';
+import { healthyOf, judgeKeys, judgePartitions, judgeSpare, shareOf } from '../judgement.ts';
+import { productView } from '../product-view.ts';
+import { probedRestarts, refusalWords } from '../restart/probed-restarts.ts';
+import { conflictOf, productFails, unreadable } from '../ring-words.ts';
+import { assumptionsOf, assumptionText, settingsOf } from '../settings-view.ts';
+import { allRings, type ClusterSnapshot, countHealthy } from '../snapshot.ts';
 
 /** The answer of `/cluster`. */
 export function clusterView(snapshot: ClusterSnapshot): ClusterView {

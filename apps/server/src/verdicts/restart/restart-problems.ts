@@ -1,4 +1,4 @@
-import type { ProblemInit } from '../contract/problem.ts';
+import type { ProblemInit } from '../../contract/problem.ts';
 
 export function notSafe(detail: string, next: string): ProblemInit {
   return { status: 409, title: 'Not safe', detail, next };

@@ -1,6 +1,6 @@
 import type { MemberlistKv } from '@ml/kv';
-import type { StoreEntry, StoreValue } from '../contract/schema/store.ts';
-import { decodedJson } from '../contract/value-json.ts';
+import type { StoreEntry, StoreValue } from '../../contract/schema/store.ts';
+import { decodedJson } from '../../contract/value-json.ts';
 
 /** The answer of `/store`. */
 export function storeEntries(kv: MemberlistKv): readonly StoreEntry[] {

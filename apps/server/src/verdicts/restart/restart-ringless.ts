@@ -1,18 +1,18 @@
 import { formatAddress } from '@ml/transport/internal';
-import { ProblemError } from '../contract/problem.ts';
-import type { SafeToRestart } from '../contract/schema/restart.ts';
-import { STATELESS } from '../products/components.ts';
-import { httpPorts } from '../watch/http-ports.ts';
-import { currentLast } from '../watch/member-snapshots.ts';
-import type { AskReady } from '../watch/ready-probe.ts';
-import { componentsOf, isRunning, neededComponents, podOf } from './components.ts';
-import { onlyInUse } from './in-use.ts';
-import { productView } from './product-view.ts';
-import { askEach, type Readiness } from './readiness.ts';
+import { ProblemError } from '../../contract/problem.ts';
+import type { SafeToRestart } from '../../contract/schema/restart.ts';
+import { STATELESS } from '../../products/components.ts';
+import { httpPorts } from '../../watch/http-ports.ts';
+import { currentLast } from '../../watch/member-snapshots.ts';
+import type { AskReady } from '../../watch/ready-probe.ts';
+import { componentsOf, isRunning, neededComponents, podOf } from '../components.ts';
+import { onlyInUse } from '../in-use.ts';
+import { productView } from '../product-view.ts';
+import { askEach, type Readiness } from '../readiness.ts';
+import { failureReasons, named, productFails, sentence } from '../ring-words.ts';
+import { allRings, type ClusterSnapshot } from '../snapshot.ts';
 import { cannotTell, failsAlready, IF_UNREACHABLE, notSafe } from './restart-problems.ts';
 import { possibleOutage } from './restart-uncertainty.ts';
-import { failureReasons, named, productFails, sentence } from './ring-words.ts';
-import { allRings, type ClusterSnapshot } from './snapshot.ts';
 
 /** The part of a question to the restart gate that needs no ring. */
 export interface RinglessRequest {

@@ -1,4 +1,4 @@
-import type { RingSnapshot } from '../watch/ring-watch.ts';
+import type { RingSnapshot } from '../../watch/ring-watch.ts';
 
 /** The answer of `/tokens`. The format is described in the schema. */
 export function tokensBytes({ inspection }: RingSnapshot): Buffer {

@@ -1,15 +1,15 @@
 import type { RingInspection } from '@ml/ring/internal/page';
 import type { PartitionRing } from '@ml/ring/partition';
-import { ProblemError } from '../contract/problem.ts';
+import { ProblemError } from '../../contract/problem.ts';
 import type {
   OwnerStep,
   OwnersOfMany,
   OwnersRequest,
   OwnersView,
-} from '../contract/schema/owners.ts';
-import type { ReplicationSnapshot } from './judgement.ts';
-import { type KeyFormat, keyPlace, noTenant, pyroscopeSeries } from './key-place.ts';
-import { assumptionText, settingsOf } from './settings-view.ts';
+} from '../../contract/schema/owners.ts';
+import type { ReplicationSnapshot } from '../judgement.ts';
+import { type KeyFormat, keyPlace, noTenant, pyroscopeSeries } from '../key-place.ts';
+import { assumptionText, settingsOf } from '../settings-view.ts';
 
 type Question = Pick<OwnersRequest, 'hash' | 'tenant' | 'shardSize'>;
 

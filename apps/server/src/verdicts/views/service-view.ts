@@ -1,15 +1,15 @@
 import type { MemberReport, Survey } from '@ml/cluster/internal';
-import { duration } from '../contract/format.ts';
-import { groupBy } from '../contract/group-by.ts';
+import { duration } from '../../contract/format.ts';
+import { groupBy } from '../../contract/group-by.ts';
 import type {
   ServiceFinding,
   ServiceMap,
   ServiceMember,
   ServiceRun,
   ServiceView,
-} from '../contract/service.ts';
-import type { ServiceHistory } from '../watch/service-history.ts';
-import { named } from './ring-words.ts';
+} from '../../contract/service.ts';
+import type { ServiceHistory } from '../../watch/service-history.ts';
+import { named } from '../ring-words.ts';
 
 const REACH =
   'Check that the members run and do not hang. Then check the address, -memberlist.cluster-label, the secret (ML_CLUSTER_SECRET or -secret.file) and firewalls.';

@@ -1,8 +1,8 @@
-import { evidenceOf, troubleOf } from './evidence.ts';
+import { evidenceOf, troubleOf } from '../evidence.ts';
+import { named } from '../ring-words.ts';
+import type { ClusterSnapshot } from '../snapshot.ts';
+import type { Unavailable } from '../unavailable.ts';
 import { type Refusal, Restarts } from './restart.ts';
-import { named } from './ring-words.ts';
-import type { ClusterSnapshot } from './snapshot.ts';
-import type { Unavailable } from './unavailable.ts';
 
 /** The restart gate as pages show it. It goes by the last probes of `/ready`, where the gate itself asks anew. */
 export function probedRestarts(home: ClusterSnapshot, rings: readonly ClusterSnapshot[]): Restarts {

@@ -1,10 +1,10 @@
-import type { ProductView } from '../contract/schema/cluster.ts';
-import { toldRing } from '../member/shared-settings.ts';
-import { isBlind } from './availability.ts';
-import { sharedAddresses } from './issues.ts';
-import { conflictOf } from './ring-words.ts';
-import { assumptionsOf, assumptionText } from './settings-view.ts';
-import { type ClusterSnapshot, isPartitioned } from './snapshot.ts';
+import type { ProductView } from '../../contract/schema/cluster.ts';
+import { toldRing } from '../../member/shared-settings.ts';
+import { isBlind } from '../availability.ts';
+import { sharedAddresses } from '../issues.ts';
+import { conflictOf } from '../ring-words.ts';
+import { assumptionsOf, assumptionText } from '../settings-view.ts';
+import { type ClusterSnapshot, isPartitioned } from '../snapshot.ts';
 
 /** Why this node cannot tell what is safe to restart. */
 export interface Uncertainty {
