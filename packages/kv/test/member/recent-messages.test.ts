@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { RecentMessages } from '../../src/gossip/recent-messages.ts';
+import { RecentMessages } from '../../src/member/recent-messages.ts';
 
 test('a message is a duplicate only if every byte is equal, and only for two seconds', () => {
   let now = 0;
