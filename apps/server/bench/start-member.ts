@@ -7,7 +7,7 @@ import { createTcpTransport } from '@ml/transport/node';
 import { Registry } from 'prom-client';
 import { tcpTransportOptions } from '../src/config/flags/cluster.ts';
 import { serverSection } from '../src/config/server-config.ts';
-import { ClusterMember } from '../src/member/member.ts';
+import { ServerMember } from '../src/member/member.ts';
 
 export interface BenchMember {
   readonly kv: MemberlistKv;
@@ -31,7 +31,7 @@ export async function startMember(
   const runtime = nodeRuntime();
   const registry = new Registry();
   const metrics = promRegisterer(registry);
-  const { kv } = new ClusterMember({
+  const { kv } = new ServerMember({
     config,
     hostname,
     runtime,

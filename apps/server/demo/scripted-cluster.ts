@@ -6,7 +6,7 @@ import { VirtualRuntime } from '@ml/runtime/virtual';
 import { SimNetwork } from '@ml/transport/sim';
 import { readConfig, readFlags } from '../src/cli/read-config.ts';
 import { groupBy } from '../src/contract/group-by.ts';
-import { ClusterMember } from '../src/member/member.ts';
+import { ServerMember } from '../src/member/member.ts';
 import { monitorVerdicts } from '../src/verdicts/monitor.ts';
 import { ClusterWatch } from '../src/watch/cluster-watch.ts';
 import type { Member } from '../src/watch/member-snapshots.ts';
@@ -44,7 +44,7 @@ interface Process {
  * and member states. All verdicts are the observer's own.
  */
 export class ScriptedCluster implements Faults {
-  readonly member: ClusterMember;
+  readonly member: ServerMember;
   readonly watch: ClusterWatch;
   readonly runtime: VirtualRuntime;
   readonly #processes = new Map<string, Process>();
@@ -54,7 +54,7 @@ export class ScriptedCluster implements Faults {
     this.runtime = new VirtualRuntime({ seed: size, startUnixMs });
     const { config, knowledge } = configOf(size, scenario);
     const resolver = new StaticResolver({ random: this.runtime.random.fork('dns') });
-    this.member = new ClusterMember({
+    this.member = new ServerMember({
       config,
       hostname: 'ml-0',
       runtime: this.runtime.node('ml-0'),

@@ -3,7 +3,7 @@ import { RingDesc } from '@ml/ring/model';
 import { partitionRingCodec } from '@ml/ring/partition';
 import { observedRingsOf, ownRingOf, type RingFlags } from '../config/flags/ring.ts';
 import type { RingKnowledge } from '../config/ring-knowledge.ts';
-import type { ClusterMember } from '../member/member.ts';
+import type { ServerMember } from '../member/member.ts';
 import { withoutSuffix } from '../member/member-name.ts';
 import { identityOf, toldRing } from '../member/shared-settings.ts';
 import type { Member } from './member-snapshots.ts';
@@ -26,7 +26,7 @@ interface Surroundings {
 /** Finds the rings to watch, and keeps their states, rules and gauges current. */
 export class WatchedRings {
   readonly #watch: Surroundings;
-  readonly #member: ClusterMember;
+  readonly #member: ServerMember;
   /** Ends the gauges of each ring, by its key. */
   readonly #measured = new Map<string, AbortController>();
   readonly #rings = new Map<string, RingWatch>();
@@ -39,7 +39,7 @@ export class WatchedRings {
   /** The length of the journal at the last change of a ring. */
   #journaled = 0;
 
-  constructor(member: ClusterMember, watch: Surroundings) {
+  constructor(member: ServerMember, watch: Surroundings) {
     this.#member = member;
     this.#watch = watch;
   }

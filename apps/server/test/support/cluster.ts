@@ -10,13 +10,13 @@ import type { Transport } from '@ml/transport';
 import { SimNetwork } from '@ml/transport/sim';
 import type { RingKnowledge } from '../../src/config/ring-knowledge.ts';
 import { type ServerConfig, serverSection } from '../../src/config/server-config.ts';
-import { ClusterMember, type ClusterMemberOptions } from '../../src/member/member.ts';
+import { ServerMember, type ServerMemberOptions } from '../../src/member/member.ts';
 import { monitorVerdicts } from '../../src/verdicts/monitor.ts';
 import { ClusterWatch } from '../../src/watch/cluster-watch.ts';
 import type { Probes } from '../../src/watch/pod-watch.ts';
 
 export class SimMember {
-  readonly member: ClusterMember;
+  readonly member: ServerMember;
   readonly watch: ClusterWatch;
   readonly config: ServerConfig;
   readonly metrics: MemoryMetrics;
@@ -24,7 +24,7 @@ export class SimMember {
   readonly runtime: VirtualNode;
 
   constructor(
-    member: ClusterMember,
+    member: ServerMember,
     config: ServerConfig,
     metrics: MemoryMetrics,
     ip: string,
@@ -82,8 +82,8 @@ export class SimCluster implements AsyncDisposable {
       clockSkewMs?: number;
       /** The IP that it tells others; its own unless given. */
       advertised?: string;
-      valuesFile?: ClusterMemberOptions['valuesFile'];
-      gossip?: ClusterMemberOptions['gossip'];
+      valuesFile?: ServerMemberOptions['valuesFile'];
+      gossip?: ServerMemberOptions['gossip'];
     } = {},
   ): SimMember {
     const ip = `10.0.0.${this.members.length + 1}`;
@@ -105,7 +105,7 @@ export class SimCluster implements AsyncDisposable {
     });
     const metrics = memoryMetrics();
     const runtime = this.runtime.node(name, { clockSkewMs });
-    const member = new ClusterMember({
+    const member = new ServerMember({
       config,
       hostname: 'localhost',
       runtime,

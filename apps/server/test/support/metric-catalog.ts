@@ -8,7 +8,7 @@ import { nodeRuntime } from '@ml/runtime/node';
 import { createTcpTransport } from '@ml/transport/node';
 import { tcpTransportOptions } from '../../src/config/flags/cluster.ts';
 import { type ServerConfig, serverSection } from '../../src/config/server-config.ts';
-import { ClusterMember } from '../../src/member/member.ts';
+import { ServerMember } from '../../src/member/member.ts';
 import { monitorVerdicts } from '../../src/verdicts/monitor.ts';
 import { ClusterWatch } from '../../src/watch/cluster-watch.ts';
 
@@ -29,7 +29,7 @@ export async function metricCatalog(): Promise<readonly CatalogEntry[]> {
       metrics,
     });
     const resolver = new StaticResolver({ random: runtime.random });
-    await using member = new ClusterMember({
+    await using member = new ServerMember({
       config,
       hostname: 'localhost',
       runtime,
