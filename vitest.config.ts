@@ -34,15 +34,20 @@ export default defineConfig({
         [
           '{packages,apps}/*/test/**/*.test.ts',
           'interop/**/test/*.test.ts',
+          'interop/simulated/**/*.test.ts',
           'tools/test/**/*.test.ts',
         ],
         UNIT,
       ),
       // Whole clusters over minutes or hours of virtual time: too long for `npm test`.
-      project('simulation', ['{packages,apps}/*/test/**/*.simulation.ts'], {
-        ...UNIT,
-        testTimeout: Math.max(UNIT.testTimeout, 600_000),
-      }),
+      project(
+        'simulation',
+        ['{packages,apps}/*/test/**/*.simulation.ts', 'interop/simulated/**/*.simulation.ts'],
+        {
+          ...UNIT,
+          testTimeout: Math.max(UNIT.testTimeout, 600_000),
+        },
+      ),
       project('examples', ['examples/*/test/**/*.test.ts'], REAL),
       project('interop', ['interop/**/*.interop.ts'], {
         ...INTEROP,

@@ -53,7 +53,7 @@ const RUN_BY_A_TEST: readonly (readonly [page: RegExp, languages: string, test: 
   [/^docs\/guides\/persistence\.md$/, 'sh', 'interop/databases/stored.interop.ts'],
   [/^docs\/guides\/tutorial\.md$/, 'js sh text', 'interop/manual/tutorial.interop.ts'],
   [/^docs\/guides\/workers\.md$/, 'js sh', 'interop/manual/workers.interop.ts'],
-  [/^docs\/guides\/write-a-scenario\.md$/, 'yaml', 'apps/sim/test/scenario/guide.simulation.ts'],
+  [/^docs\/guides\/write-a-scenario\.md$/, 'yaml', 'interop/simulated/manual/guide.simulation.ts'],
   [
     /^docs\/guides\/configure-memberlist\.md$/,
     'js sh yaml promql',

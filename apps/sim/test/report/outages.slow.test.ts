@@ -1,6 +1,4 @@
-import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
-import { codeBlocks } from '../../../../tools/code-blocks.ts';
 import { PeriodLog, periodLines } from '../../src/checks/periods.ts';
 import { readScenario, runScenario } from '../../src/index.ts';
 import { runJson } from '../../src/report/json.ts';
@@ -114,37 +112,4 @@ test('byte counts do not depend on the assertions', async () => {
     return result.nodes.map(({ traffic }) => traffic);
   };
   expect(await bytesWith('deaths == 0')).toEqual(await bytesWith('bytes per node < 1MB/s'));
-});
-
-describe("the README's scenario", () => {
-  const readme = readFileSync(new URL('../../../../README.md', import.meta.url), 'utf8');
-  const { code } = codeBlocks(readme).find(({ language }) => language === 'yaml');
-  const withOneReplica = `${code}\nconfig: { ring: { replication_factor: 1 } }`;
-  const headlinesOf = (result) => [
-    summaryText(result).split('\n')[0],
-    /<h1.*?<\/h1>/.exec(runHtml(result))[0],
-  ];
-
-  test('passes without an outage', async () => {
-    expect(headlinesOf(await runScenario(readScenario('s', code)))).toEqual([
-      'passed: 3 of 3 assertions held',
-      '<h1 class="ok">All 3 assertions held</h1>',
-    ]);
-  });
-
-  test('fails with one replica', async () => {
-    const { verdicts } = await runScenario(readScenario('s', withOneReplica));
-    expect(verdicts.filter(({ held }) => !held)).toMatchObject([
-      { text: 'writes succeed after 30s' },
-    ]);
-  });
-
-  test('has that outage in its headline even if no assertion asks', async () => {
-    const result = await runScenario(
-      readScenario('s', withOneReplica.replace(/.*writes succeed.*/, '')),
-    );
-    expect(result.passed).toBe(true);
-    for (const headline of headlinesOf(result))
-      expect(headline).toMatch(/held, but up to [\d.]+% of writes failed for [\d.]+s/);
-  });
 });

@@ -7,7 +7,7 @@ import { allowedKeys } from '../../src/scenario/allowed-keys.ts';
 import { inspectScenario } from '../../src/scenario/scenario.ts';
 import { scenarioSchema } from '../../src/scenario/schema.ts';
 
-// guide.simulation.ts runs the examples of the guide.
+// interop/simulated/manual/guide.simulation.ts runs the examples of the guide.
 
 const reference = readFileSync(
   new URL('../../../../docs/reference/scenarios.md', import.meta.url),

@@ -1,17 +1,19 @@
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
-import { codeBlocks } from '../../../../tools/code-blocks.ts';
-import { readScenario, runScenario } from '../../src/index.ts';
+import { readScenario, runScenario } from '../../../apps/sim/src/index.ts';
+import { codeBlocks } from '../../../tools/code-blocks.ts';
 
 const guide = readFileSync(
-  new URL('../../../../docs/guides/write-a-scenario.md', import.meta.url),
+  new URL('../../../docs/guides/write-a-scenario.md', import.meta.url),
   'utf8',
 );
 const [, zone = '', backup = ''] = codeBlocks(guide)
   .filter(({ language }) => language === 'yaml')
   .map(({ code }) => code);
-const SOURCE = fileURLToPath(new URL('programs/scenario.yaml', import.meta.url));
+const SOURCE = fileURLToPath(
+  new URL('../../../apps/sim/test/scenario/programs/scenario.yaml', import.meta.url),
+);
 
 // interop/manual/commands.interop.ts runs the zone outage as it is.
 test.each([
@@ -29,5 +31,10 @@ test.each([
 });
 
 test('the guide shows the program that its scenario runs', () => {
-  expect(guide).toContain(readFileSync(new URL('programs/backup.mjs', import.meta.url), 'utf8'));
+  expect(guide).toContain(
+    readFileSync(
+      new URL('../../../apps/sim/test/scenario/programs/backup.mjs', import.meta.url),
+      'utf8',
+    ),
+  );
 });

@@ -1,7 +1,7 @@
 import { dirname, join } from 'node:path';
 import { expect, test } from 'vitest';
-import { mlSim } from '../ml-sim.ts';
-import { program } from '../program/program.ts';
+import { mlSim } from '../../../apps/sim/test/ml-sim.ts';
+import { program } from '../../../apps/sim/test/program/program.ts';
 
 const OPTIONS = "{ join: 'dns+workers:7946', secret: 'plaintext', codecs: [ringCodec] }";
 

@@ -1,8 +1,8 @@
 /** Clusters whose members all join the first one. Faults can keep them from ever meeting, so they get restarts instead. */
 import { seededRandom } from '@ml/runtime';
-import { wrong } from '../../src/swarm/program/guarantees/ring-rules.ts';
-import type { Rule } from '../../src/swarm/program/guarantees/watch.ts';
-import type { Simulation } from '../../src/world/program/simulation.ts';
+import { wrong } from '../../../apps/sim/src/swarm/program/guarantees/ring-rules.ts';
+import type { Rule } from '../../../apps/sim/src/swarm/program/guarantees/watch.ts';
+import type { Simulation } from '../../../apps/sim/src/world/program/simulation.ts';
 
 const RESTARTS = 4;
 /** Longer than from one sample to the next, or the rules would take the two processes for one. */

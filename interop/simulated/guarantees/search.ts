@@ -12,20 +12,23 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { seededRandom } from '@ml/runtime';
-import { builtRelease, PREVIOUS_RELEASE } from '../../../../interop/harness/releases.ts';
-import { Explorer } from '../../src/swarm/program/explore.ts';
-import { RING_RULES } from '../../src/swarm/program/guarantees/ring-rules.ts';
-import { ORDER_RULE, TASK_RULES } from '../../src/swarm/program/guarantees/task-rules.ts';
-import { GuaranteeWatch } from '../../src/swarm/program/guarantees/watch.ts';
-import { overlappingSteps } from '../../src/swarm/program/schedule.ts';
-import { prepareSimulation } from '../../src/world/program/simulate.ts';
+import { Explorer } from '../../../apps/sim/src/swarm/program/explore.ts';
+import { RING_RULES } from '../../../apps/sim/src/swarm/program/guarantees/ring-rules.ts';
+import {
+  ORDER_RULE,
+  TASK_RULES,
+} from '../../../apps/sim/src/swarm/program/guarantees/task-rules.ts';
+import { GuaranteeWatch } from '../../../apps/sim/src/swarm/program/guarantees/watch.ts';
+import { overlappingSteps } from '../../../apps/sim/src/swarm/program/schedule.ts';
+import { prepareSimulation } from '../../../apps/sim/src/world/program/simulate.ts';
+import { builtRelease, PREVIOUS_RELEASE } from '../../harness/releases.ts';
 import { costRule } from './cost-rule.ts';
 import { CutOff, drawCutOff } from './cut-off.ts';
 import { MEMBER_RULES } from './member-rules.ts';
 import { OPTION_RULES } from './option-rules.ts';
 import { drawSoleSeed, RESTART_RULE, restartInTurn } from './sole-seed.ts';
 
-const THIS_CHECKOUT = fileURLToPath(new URL('../../../..', import.meta.url));
+const THIS_CHECKOUT = fileURLToPath(new URL('../../..', import.meta.url));
 const RULES = [...RING_RULES, ...MEMBER_RULES, ...TASK_RULES, ORDER_RULE, ...OPTION_RULES];
 /** Long enough for the guarantees to be due again after the last fault. */
 const SETTLE_MS = 40_000;

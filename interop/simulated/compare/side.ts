@@ -14,8 +14,8 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { CACHE_DIR, REPOSITORY_DIR } from '../../../../interop/harness/paths.ts';
-import { builtRelease, versionOf } from '../../../../interop/harness/releases.ts';
+import { CACHE_DIR, REPOSITORY_DIR } from '../../harness/paths.ts';
+import { builtRelease, versionOf } from '../../harness/releases.ts';
 import { measure } from './cluster.ts';
 import type { Figures } from './figures.ts';
 import { SITUATIONS } from './situations.ts';

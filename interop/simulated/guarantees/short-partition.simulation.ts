@@ -1,7 +1,7 @@
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
-import { simulate } from '../../src/test/index.ts';
-import { internalsOf } from '../../src/world/program/simulation.ts';
+import { simulate } from '../../../apps/sim/src/test/index.ts';
+import { internalsOf } from '../../../apps/sim/src/world/program/simulation.ts';
 
 const program = fileURLToPath(new URL('worker.mjs', import.meta.url));
 const SEEDS = [1, 2, 3, 4, 5, 6, 7, 8, 9, 10];

@@ -1,10 +1,10 @@
 import { dirname, join } from 'node:path';
 import { expect, test } from 'vitest';
-import { GuaranteeWatch } from '../../src/swarm/program/guarantees/watch.ts';
-import { simulate } from '../../src/test/index.ts';
-import { internalsOf } from '../../src/world/program/simulation.ts';
-import { mlSim } from '../ml-sim.ts';
-import { program } from '../program/program.ts';
+import { GuaranteeWatch } from '../../../apps/sim/src/swarm/program/guarantees/watch.ts';
+import { simulate } from '../../../apps/sim/src/test/index.ts';
+import { internalsOf } from '../../../apps/sim/src/world/program/simulation.ts';
+import { mlSim } from '../../../apps/sim/test/ml-sim.ts';
+import { program } from '../../../apps/sim/test/program/program.ts';
 import { OPTION_RULES } from './option-rules.ts';
 
 const ONE_TASK = 'without a fault, each key has one task';

@@ -1,9 +1,9 @@
 /** A member that restarts while it cannot reach its cluster must not take itself for the first. */
 import { seededRandom } from '@ml/runtime';
-import type { Observed } from '../../src/swarm/program/guarantees/connectivity.ts';
-import { wrong } from '../../src/swarm/program/guarantees/ring-rules.ts';
-import type { Rule } from '../../src/swarm/program/guarantees/watch.ts';
-import type { Simulation } from '../../src/world/program/simulation.ts';
+import type { Observed } from '../../../apps/sim/src/swarm/program/guarantees/connectivity.ts';
+import { wrong } from '../../../apps/sim/src/swarm/program/guarantees/ring-rules.ts';
+import type { Rule } from '../../../apps/sim/src/swarm/program/guarantees/watch.ts';
+import type { Simulation } from '../../../apps/sim/src/world/program/simulation.ts';
 
 /** Beyond `joinWaitMs`, and every other limit of the join. */
 const CUT_OFF_MS = 75_000;

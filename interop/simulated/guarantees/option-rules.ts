@@ -1,8 +1,11 @@
 /** What the options of `runPerKey()` promise. */
 import { Write } from '@ml/ring';
-import { wrong } from '../../src/swarm/program/guarantees/ring-rules.ts';
-import { HANDOVER_MS, taskRule } from '../../src/swarm/program/guarantees/task-rules.ts';
-import type { Rule } from '../../src/swarm/program/guarantees/watch.ts';
+import { wrong } from '../../../apps/sim/src/swarm/program/guarantees/ring-rules.ts';
+import {
+  HANDOVER_MS,
+  taskRule,
+} from '../../../apps/sim/src/swarm/program/guarantees/task-rules.ts';
+import type { Rule } from '../../../apps/sim/src/swarm/program/guarantees/watch.ts';
 
 export const OPTION_RULES: readonly Rule[] = [
   taskRule('no instance runs more than maxTasks', function* ({ workers }) {

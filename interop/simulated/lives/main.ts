@@ -3,8 +3,8 @@
  * Prints each seed that violates a rule, and then the seeds of each rule.
  */
 import { parseArgs } from 'node:util';
-import { builtRelease, PREVIOUS_RELEASE } from '../../../../interop/harness/releases.ts';
-import { ROOT } from '../../../../tools/packaging/workspace.ts';
+import { ROOT } from '../../../tools/packaging/workspace.ts';
+import { builtRelease, PREVIOUS_RELEASE } from '../../harness/releases.ts';
 import { loadLibrary } from './library.ts';
 import { live } from './life.ts';
 import { setupOf } from './setup.ts';

@@ -4,7 +4,7 @@ import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { build, type Plugin } from 'esbuild';
-import { entryPointsOf } from '../../../../tools/packaging/workspace.ts';
+import { entryPointsOf } from '../../../tools/packaging/workspace.ts';
 
 export const KEPT_TOMBSTONES = 20;
 

@@ -1,7 +1,11 @@
 /** The cluster that the manual recommends, as simulated processes of worker.mjs. */
-import type { SupervisedReplica } from '../../src/world/program/replica.ts';
-import { prepareSimulation } from '../../src/world/program/simulate.ts';
-import { internalsOf, release, type Simulation } from '../../src/world/program/simulation.ts';
+import type { SupervisedReplica } from '../../../apps/sim/src/world/program/replica.ts';
+import { prepareSimulation } from '../../../apps/sim/src/world/program/simulate.ts';
+import {
+  internalsOf,
+  release,
+  type Simulation,
+} from '../../../apps/sim/src/world/program/simulation.ts';
 import type { Figures } from './figures.ts';
 import { KEYS, Meter } from './meter.ts';
 import { Writes } from './writes.ts';

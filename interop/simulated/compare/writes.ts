@@ -1,6 +1,6 @@
 /** The values that a situation has written, and which of them newcomers lack. */
-import type { SupervisedReplica } from '../../src/world/program/replica.ts';
-import type { Simulation } from '../../src/world/program/simulation.ts';
+import type { SupervisedReplica } from '../../../apps/sim/src/world/program/replica.ts';
+import type { Simulation } from '../../../apps/sim/src/world/program/simulation.ts';
 
 /** Gossip promises a write to connected members within this time. */
 const SPREAD_MS = 5000;

@@ -1,7 +1,10 @@
 /** What heartbeats may cost during a fault. */
-import { lists, type Observed } from '../../src/swarm/program/guarantees/connectivity.ts';
-import { wrong } from '../../src/swarm/program/guarantees/ring-rules.ts';
-import type { Rule } from '../../src/swarm/program/guarantees/watch.ts';
+import {
+  lists,
+  type Observed,
+} from '../../../apps/sim/src/swarm/program/guarantees/connectivity.ts';
+import { wrong } from '../../../apps/sim/src/swarm/program/guarantees/ring-rules.ts';
+import type { Rule } from '../../../apps/sim/src/swarm/program/guarantees/watch.ts';
 
 /** Two heartbeat periods. */
 const WINDOW_MS = 4000;

@@ -1,7 +1,10 @@
 /** The guarantees of members and the store, and those of rings that depend on what worker.mjs does. */
-import { lists, type Observed } from '../../src/swarm/program/guarantees/connectivity.ts';
-import { JOIN_MS, wrong } from '../../src/swarm/program/guarantees/ring-rules.ts';
-import type { Rule, Sample } from '../../src/swarm/program/guarantees/watch.ts';
+import {
+  lists,
+  type Observed,
+} from '../../../apps/sim/src/swarm/program/guarantees/connectivity.ts';
+import { JOIN_MS, wrong } from '../../../apps/sim/src/swarm/program/guarantees/ring-rules.ts';
+import type { Rule, Sample } from '../../../apps/sim/src/swarm/program/guarantees/watch.ts';
 
 const WRITE_MS = 5000;
 /** During a fault, gossip can miss a member, which then waits for a push/pull. */

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { builtRelease, PREVIOUS_RELEASE } from '../../../../interop/harness/releases.ts';
-import { ROOT } from '../../../../tools/packaging/workspace.ts';
+import { ROOT } from '../../../tools/packaging/workspace.ts';
+import { builtRelease, PREVIOUS_RELEASE } from '../../harness/releases.ts';
 import { RULES } from './ledger.ts';
 import { loadLibrary } from './library.ts';
 import { live } from './life.ts';

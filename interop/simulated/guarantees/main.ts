@@ -5,7 +5,7 @@
 import { resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { errorMessage } from '@ml/runtime';
-import { stepLines } from '../../src/swarm/program/steps.ts';
+import { stepLines } from '../../../apps/sim/src/swarm/program/steps.ts';
 import { FIRST_DEPLOY_SEED, guaranteeSearch, setupOf } from './search.ts';
 
 const { values } = parseArgs({

@@ -1,5 +1,5 @@
 /** What is compared, and when a difference is a regression. Less is better for every figure. */
-import { mean } from '../../src/mean.ts';
+import { mean } from '../../../apps/sim/src/mean.ts';
 
 /** A figure may be higher by its `margin` or by {@link RELATIVE_MARGIN}, whichever is more. */
 export const FIGURES = {

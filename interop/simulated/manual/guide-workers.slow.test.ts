@@ -1,10 +1,10 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { codeBlocks } from '../../../../tools/code-blocks.ts';
-import { simulate } from '../../src/test/index.ts';
-import { program } from './program.ts';
+import { simulate } from '../../../apps/sim/src/test/index.ts';
+import { program } from '../../../apps/sim/test/program/program.ts';
+import { codeBlocks } from '../../../tools/code-blocks.ts';
 
-const guide = readFileSync(new URL('../../../../docs/guides/tasks.md', import.meta.url), 'utf8');
+const guide = readFileSync(new URL('../../../docs/guides/tasks.md', import.meta.url), 'utf8');
 const worker = codeBlocks(guide).find(({ language }) => language === 'js').code;
 
 const start = (JOIN) =>

@@ -1,7 +1,7 @@
 /** Measures a simulated cluster from outside. It sends nothing, so the run stays the same. */
-import { Endpoint } from '../../src/world/program/connection.ts';
-import type { SupervisedReplica } from '../../src/world/program/replica.ts';
-import { internalsOf, type Simulation } from '../../src/world/program/simulation.ts';
+import { Endpoint } from '../../../apps/sim/src/world/program/connection.ts';
+import type { SupervisedReplica } from '../../../apps/sim/src/world/program/replica.ts';
+import { internalsOf, type Simulation } from '../../../apps/sim/src/world/program/simulation.ts';
 import { type Figures, noFigures } from './figures.ts';
 import type { Writes } from './writes.ts';
 

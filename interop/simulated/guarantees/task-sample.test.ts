@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { TASK_RULES } from '../../src/swarm/program/guarantees/task-rules.ts';
-import { sampleTasks } from '../../src/swarm/program/guarantees/task-sample.ts';
-import { observeTasks } from '../../src/world/program/task-calls.ts';
+import { TASK_RULES } from '../../../apps/sim/src/swarm/program/guarantees/task-rules.ts';
+import { sampleTasks } from '../../../apps/sim/src/swarm/program/guarantees/task-sample.ts';
+import { observeTasks } from '../../../apps/sim/src/world/program/task-calls.ts';
 
 const CALM = { isCalm: true, areConnected: () => true };
 

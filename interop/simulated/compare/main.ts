@@ -4,7 +4,7 @@
  */
 import assert from 'node:assert';
 import { parseArgs } from 'node:util';
-import { PREVIOUS_RELEASE } from '../../../../interop/harness/releases.ts';
+import { PREVIOUS_RELEASE } from '../../harness/releases.ts';
 import { FIGURES, type Figures, meanOf, NAMES, worseFigures } from './figures.ts';
 import { PRICES } from './prices.ts';
 import { openSide } from './side.ts';
