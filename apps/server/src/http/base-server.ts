@@ -6,6 +6,10 @@ import { prefixOf } from './prefix.ts';
 /** Limit for receiving a whole request, in milliseconds. As -server.http-read-timeout in dskit. */
 const REQUEST_TIMEOUT_MS = 30_000;
 
+function noCompiler(): never {
+  throw new TypeError('routes are checked by zod, not by a JSON Schema');
+}
+
 /** A server without routes: limits, compression, and redirects that keep a proxy's prefix. */
 export function baseServer(): FastifyInstance {
   const app = fastify({
@@ -15,6 +19,8 @@ export function baseServer(): FastifyInstance {
     forceCloseConnections: true,
     logger: false,
     routerOptions: { ignoreTrailingSlash: true },
+    // No route has a JSON Schema. Without these, Fastify loads its two compilers, which are 110 files.
+    schemaController: { compilersFactory: { buildValidator: noCompiler, buildSerializer: noCompiler } },
   });
   compressAnswers(app);
   app.addHook('onRequest', (_request, reply, done) => {

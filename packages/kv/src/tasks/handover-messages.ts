@@ -2,7 +2,7 @@
 
 import { parseAddress } from '@ml/transport';
 import { formatAddress } from '@ml/transport/internal';
-import { ProtobufReader, type ProtobufWriter, WireError } from '@ml/wire';
+import { ProtobufReader, ProtobufWriter, WireError } from '@ml/wire';
 import { utf8Length } from '@ml/wire/internal';
 import { append, markedWriter, NO_BYTES } from '../sync/messages.ts';
 
@@ -65,7 +65,7 @@ export function encodeHandoverMessage(message: HandoverMessage, maxBytes: number
   let packet: ProtobufWriter | undefined;
   let usedBytes = 0;
   const begin = (): ProtobufWriter => {
-    const writer = markedWriter().raw(header.subarray(1));
+    const writer = new ProtobufWriter(header);
     parts.push(writer);
     return writer;
   };
