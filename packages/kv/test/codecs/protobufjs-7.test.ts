@@ -2,28 +2,36 @@ import protobuf from 'protobufjs-7';
 import { expect, test, vi } from 'vitest';
 
 test.each(['beside version 8', 'alone'])(
-  'protobufjs 7 works %s, with a warning about unknown fields',
+  'protobufjs 7 %s keeps unknown fields at every depth',
   async (setup) => {
     vi.resetModules();
     if (setup === 'alone') vi.doMock('protobufjs', () => ({ default: protobuf }));
     const { messageCodec } = await import('../../src/protobufjs.ts');
-    using warn = vi.spyOn(console, 'warn').mockImplementation(() => {});
-    const [older, newer] = ['', 'string holder = 2;'].map((more) => {
-      const { root } = protobuf.parse(
-        `syntax = "proto3"; message Score { uint64 points = 1; ${more} }`,
-      );
-      const merge = (a, b) => (b.points > a.points ? b : a);
+    const added = 'string holder = 7; int64 at = 8; double share = 9; float rate = 10;';
+    const [older, newer] = ['', added].map((more) => {
+      const { root } =
+        protobuf.parse(`syntax = "proto3"; message Score { uint32 points = 1; Score one = 2;
+        repeated Score list = 3; map<string, Score> named = 4; map<sint64, Score> numbered = 5;
+        map<bool, Score> flagged = 6; ${more} }`);
+      const merge = (a, b) => ({ ...(b.points > a.points ? b : a), points: a.points | b.points });
       return messageCodec({ id: 'score', type: root.lookupType('Score'), merge });
     });
-    const received = older.decode(newer.encode(newer.of({ points: 1000n, holder: 'ann' })));
-    const { value } = older.of({ points: 900 }).merge(received, { localCas: false, nowUnixMs: 0 });
-    expect(newer.decode(older.encode(value)).message.toJSON()).toEqual({
-      points: '1000',
-      holder: 'ann',
+    const of = (holder) => ({ holder, at: 1_704_067_200_000, share: 0.1, rate: -1.5 });
+    const written = newer.of({
+      ...of('top'),
+      points: 2,
+      one: { ...of('one'), one: of('deep') },
+      list: [of('first'), {}, of('third')],
+      named: { '': of('empty'), 7: of('seven'), a: of('a') },
+      numbered: { 0: of('zero'), '-9007199254740993': of('far') },
+      flagged: { true: of('yes') },
     });
-    expect(warn.mock.calls.map(String)).toEqual(
-      [older, newer].map(() => expect.stringContaining('unknown fields of Score')),
-    );
+    const received = older.decode(newer.encode(written));
+    const { value } = older.of({ points: 1 }).merge(received, { localCas: false, nowUnixMs: 0 });
+    const read = (one) => newer.decode(older.encode(one)).message.toJSON();
+    expect(read(value)).toEqual({ ...written.message.toJSON(), points: 3 });
+    const list = received.message.list.slice(1);
+    expect(read(received.with({ list })).list).toEqual(written.message.toJSON().list.slice(1));
   },
 );
 

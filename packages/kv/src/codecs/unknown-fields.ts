@@ -1,0 +1,108 @@
+// protobufjs keeps the fields that a message type lacks in the property `$unknowns`, but version 7 drops them, and so does a
+// second copy of version 8. These functions do that work instead, by walking a message and its bytes side by side.
+import { ProtobufReader, ProtobufWriter } from '@ml/wire';
+import protobuf, { type Field, type Type } from 'protobufjs';
+import { isObject, messageTypeOf } from './message-fields.ts';
+
+const LENGTH_DELIMITED = 2;
+const MAP_KEY = 1;
+const MAP_VALUE = 2;
+
+/** A message with its type and its encoding. */
+export interface Encoded {
+  readonly type: Type;
+  readonly message: object;
+  readonly bytes: Uint8Array;
+}
+
+interface EncodedField {
+  readonly number: number;
+  /** With the tag. */
+  readonly raw: Uint8Array;
+  /** The message that the field holds. In a map, `key` is the field of the entry's key. */
+  readonly nested?: (Encoded & { readonly key?: Uint8Array }) | undefined;
+}
+
+export function unknownsOf(message: { readonly $unknowns?: Uint8Array[] }): readonly Uint8Array[] {
+  return message.$unknowns ?? [];
+}
+
+/** Sets `$unknowns` on a decoded message and on each message in it. */
+export function attachUnknowns(decoded: Encoded): void {
+  const unknowns: Uint8Array[] = [];
+  for (const { number, raw, nested } of fieldsOf(decoded)) {
+    if (nested !== undefined) attachUnknowns(nested);
+    else if (decoded.type.fieldsById[number] === undefined) unknowns.push(raw);
+  }
+  if (unknowns.length > 0)
+    Reflect.defineProperty(decoded.message, '$unknowns', { value: unknowns, configurable: true });
+}
+
+/** Returns the encoding with the `$unknowns` of the message and of each message in it. */
+export function withUnknowns(encoded: Encoded): Uint8Array {
+  const writer = new ProtobufWriter();
+  for (const { number, raw, nested } of fieldsOf(encoded)) {
+    if (nested?.key !== undefined) {
+      const { key } = nested;
+      writer.message(number, () => writer.raw(key).bytes(MAP_VALUE, withUnknowns(nested), true));
+    } else if (nested !== undefined) writer.bytes(number, withUnknowns(nested), true);
+    // A second copy of version 8 has written the unknown fields too.
+    else if (encoded.type.fieldsById[number] !== undefined) writer.raw(raw);
+  }
+  for (const raw of unknownsOf(encoded.message)) writer.raw(raw);
+  return writer.finish();
+}
+
+function* fieldsOf({ type, message, bytes }: Encoded): Generator<EncodedField> {
+  const counts = new Map<number, number>();
+  for (const [number, raw] of split(bytes)) {
+    const index = counts.get(number) ?? 0;
+    counts.set(number, index + 1);
+    const field = type.fieldsById[number];
+    yield {
+      number,
+      raw,
+      nested: field && nestedIn(field, Reflect.get(message, field.name), raw, index),
+    };
+  }
+}
+
+/** @param index how many fields with this number came before */
+function nestedIn(
+  field: Field,
+  held: unknown,
+  raw: Uint8Array,
+  index: number,
+): EncodedField['nested'] {
+  const type = messageTypeOf(field);
+  const isMessage = type !== undefined && ((raw[0] ?? 0) & 7) === LENGTH_DELIMITED;
+  if (!isMessage || !isObject(held)) return undefined;
+  const bytes = valueIn(raw).bytes();
+  if (!('keyType' in field)) {
+    const message: unknown = Array.isArray(held) ? held[index] : held;
+    return isObject(message) ? { type, message, bytes } : undefined;
+  }
+  const entry = new Map(split(bytes));
+  const [key = new Uint8Array(0), value] = [entry.get(MAP_KEY), entry.get(MAP_VALUE)];
+  const message: unknown = Reflect.get(held, keyText(key, String(field.keyType)));
+  return value && isObject(message)
+    ? { type, message, bytes: valueIn(value).bytes(), key }
+    : undefined;
+}
+
+/** The property that a decoded map has for a key. An entry may leave out a key that is 0, false or empty. */
+function keyText(raw: Uint8Array, keyType: string): string {
+  const reader = raw.length > 0 ? valueIn(raw) : protobuf.Reader.create(new Uint8Array(8));
+  // A reader has a method for each scalar type.
+  return String(Reflect.apply(Reflect.get(reader, keyType), reader, []));
+}
+
+/** A reader that stands after the field's tag. */
+function valueIn(raw: Uint8Array): protobuf.Reader {
+  return protobuf.Reader.create(raw).skip();
+}
+
+function* split(bytes: Uint8Array): Generator<[number: number, raw: Uint8Array]> {
+  for (const reader = new ProtobufReader(bytes); reader.next(); )
+    yield [reader.field, reader.raw()];
+}
