@@ -1,3 +1,6 @@
+import { errorMessage } from '@ml/runtime';
+import { decodeKeyValuePair } from './key-value-pair.ts';
+
 const LENGTH_BYTES = 4;
 /** Pairs in a full state. Those after them are not read, because 64 MiB can hold millions of empty ones. */
 const MAX_PAIRS = 100_000;
@@ -47,4 +50,14 @@ export function splitPairs(state: Uint8Array): SplitState {
     at += length;
   }
   return { pairs, problem: undefined };
+}
+
+/** Why a part of the state cannot be decoded, or undefined if each pair can. The values in the pairs are not looked at. */
+export function damageOf({ pairs, problem }: SplitState): string | undefined {
+  try {
+    for (const pair of pairs) decodeKeyValuePair(pair);
+    return problem;
+  } catch (error) {
+    return errorMessage(error);
+  }
 }

@@ -57,7 +57,8 @@ export interface DelegateMember {
   readonly joining: {
     readonly waitingFor: string | undefined;
     readonly schedule: Pick<JoinSchedule, 'isFirstJoinPending' | 'awaitsFirstState'>;
-    readonly valuesCopy: Pick<ValuesCopy, 'isRunning' | 'onState'> | undefined;
+    readonly valuesCopy: Pick<ValuesCopy, 'isRunning'> | undefined;
+    onState(state: SplitState, from: Sender): void;
   };
   /** Fetches what this member has dropped in a burst from `ip`. */
   pullFrom(ip: string): Promise<void>;
@@ -192,7 +193,8 @@ export class KvDelegate implements Delegate, Disposable {
     const { metrics } = this.#member;
     metrics.statePushes.inc();
     metrics.statePushesBytes.inc(state.length);
-    const { pairs, problem } = this.#split(state);
+    const split = this.#split(state);
+    const { pairs, problem } = split;
     const ip = ipOf(from);
     const { schedule, valuesCopy } = this.#member.joining;
     const join = schedule.isFirstJoinPending ? 'join' : 'laterJoin';
@@ -200,7 +202,7 @@ export class KvDelegate implements Delegate, Disposable {
     const isFirstCopy =
       this.#member.speaksSync &&
       (isJoin ? schedule.awaitsFirstState : valuesCopy?.isRunning === true);
-    valuesCopy?.onState(from);
+    this.#member.joining.onState(split, from);
     const mergePair = (bytes: Uint8Array): void => {
       this.#isInFirstCopy = isFirstCopy;
       try {

@@ -2,8 +2,10 @@ import type { Member, Memberlist } from '@ml/gossip';
 import { type JoinFailure, JoinSchedule, Seeds } from '@ml/gossip/internal';
 import { sleep } from '@ml/runtime';
 import type { LimitedLog } from '@ml/runtime/internal';
+import type { Address } from '@ml/transport';
 import { formatAddress } from '@ml/transport/internal';
 import { JoinWait } from '../client/join-wait.ts';
+import { damageOf, type SplitState } from '../codecs/full-state.ts';
 import { OutdatedMemberError } from '../errors.ts';
 import { isOutdated } from '../sync/protocol.ts';
 import type { KvDelegate } from './delegate.ts';
@@ -14,6 +16,8 @@ import { ValuesCopy } from './values-copy.ts';
 
 /** Two seconds to connect and two for the exchange, as in dskit. */
 const ATTEMPT_LIMIT_MS = 4000;
+/** How often a newcomer asks again for a state that it could not decode. */
+const REPULL_MS = 5000;
 
 const SURVIVOR_HINT =
   '; if all other members are gone for good, start this one without join entries, and it serves its values file';
@@ -54,6 +58,7 @@ export interface JoiningMember {
   readonly values: { readonly hasLoadedFile: boolean };
   readonly memberlist: Memberlist | undefined;
   readonly delegate: Pick<KvDelegate, 'isMergingState' | 'knownSeeds'>;
+  pullFrom(ip: string): Promise<void>;
   requireMemberlist(): Memberlist;
   onEvent(event: KvEvent): void;
   fail(error: unknown): Promise<void>;
@@ -71,6 +76,10 @@ export class Joining implements Disposable {
   readonly #member: JoiningMember;
   #waitEndsAt: number = Infinity;
   #waitingFor: string | undefined = 'the store has not started';
+  #hasWholeState: boolean = false;
+  /** Set while every state with data that this member has received was damaged. */
+  #damage: string | undefined;
+  #repull: Disposable | undefined;
   #nextUpdate: Disposable | undefined;
   #failure: Disposable | undefined;
 
@@ -156,6 +165,22 @@ export class Joining implements Disposable {
     while (this.#member.delegate.isMergingState) await sleep(this.#options.runtime, 0);
   }
 
+  /** Call it for each state of a peer. One that cannot be decoded is no join: the member would read its values as absent. */
+  onState(state: SplitState, from: Address): void {
+    if (this.#waitingFor === undefined) return;
+    this.valuesCopy?.onState(from);
+    if (this.#hasWholeState) return;
+    const damage = damageOf(state);
+    if (damage !== undefined) {
+      this.#damage = `the state of the member at ${formatAddress(from)} cannot be decoded: ${damage}`;
+      const pull = (): void => void this.#member.pullFrom(from.host).then(() => this.#update());
+      this.#repull ??= this.#options.runtime.timers.every(REPULL_MS, pull);
+    } else if (state.pairs.length > 0) {
+      [this.#hasWholeState, this.#damage] = [true, undefined];
+      this.#repull?.[Symbol.dispose]();
+    }
+  }
+
   /** An outdated member stays out of a running cluster. A newcomer that meets one fails, so that a deploy stops at its first replica. */
   refuseAlive(peer: Member): string | undefined {
     const member = this.#member;
@@ -175,6 +200,7 @@ export class Joining implements Disposable {
 
   [Symbol.dispose](): void {
     this.#failure?.[Symbol.dispose]();
+    this.#repull?.[Symbol.dispose]();
     this.#nextUpdate?.[Symbol.dispose]();
     this.valuesCopy?.[Symbol.dispose]();
   }
@@ -191,6 +217,7 @@ export class Joining implements Disposable {
     const isMerging = delegate.isMergingState;
     this.#waitingFor =
       this.outdated?.message ??
+      this.#damage ??
       (this.schedule.waitingFor && this.schedule.waitingFor + this.#survivorHint()) ??
       (isMerging
         ? 'the state of another member is being merged'

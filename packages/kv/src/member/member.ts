@@ -332,7 +332,7 @@ export class KvMember implements StorePort {
     try {
       if (peer !== undefined) await memberlist?.pullState(peer);
     } catch (err) {
-      this.runtime.log.debug({ err }, 'the pull after a burst failed');
+      this.runtime.log.debug({ err }, 'a repeated pull failed');
     }
   }
 
