@@ -26,7 +26,8 @@ USER 1000
 ENTRYPOINT ["tini", "--", "ml-sim"]
 
 FROM base AS server
-ENV PATH=/app/bin:$PATH
+# By default V8 lets its young generation grow to over 50 MiB, which makes the server no faster.
+ENV PATH=/app/bin:$PATH NODE_OPTIONS=--max-semi-space-size=4
 COPY --from=build /out/server /app
 # For -values.file-path. A named volume that is mounted here takes this folder's owner and mode.
 # A user id that the platform assigns is in the group 0.
