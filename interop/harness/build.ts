@@ -8,7 +8,6 @@ import { errorMessage } from '@ml/runtime';
 import { HarnessError } from './errors.ts';
 import { MachineLock } from './machine-lock.ts';
 import { BIN_DIR, BUILD_DIR, INTEROP_DIR, REPOSITORY_DIR } from './paths.ts';
-import { bundleServer, SERVER_BUNDLE } from './server-bundle.ts';
 
 const run = promisify(execFile);
 
@@ -35,6 +34,7 @@ export const BUILD_LIMIT_MS = 900_000;
 /** The global setup sets this environment variable after it has built, so that test workers skip the build. */
 export const IS_BUILT = 'ML_INTEROP_IS_BUILT';
 
+const SERVER_MAIN = join(REPOSITORY_DIR, 'apps/server/dist/main.js');
 const MAX_OUTPUT_BYTES = 16 << 20;
 const built = new Map<GoProgram, Promise<string>>();
 let server: Promise<string> | undefined;
@@ -57,7 +57,7 @@ export function goBinary(program: GoProgram): Promise<string> {
  * Brings the build of the server, the simulator and the packages up to date, once a process and never twice at the same
  * time on a machine. Nothing is compiled while sources are as they were at the last build.
  *
- * @returns the path of the server's program, bundled.
+ * @returns the path of the server's program.
  * @throws {HarnessError} when the build fails, with what the compiler said.
  */
 export function serverMain(): Promise<string> {
@@ -66,7 +66,7 @@ export function serverMain(): Promise<string> {
 }
 
 async function buildServer(): Promise<string> {
-  if (process.env[IS_BUILT] !== undefined) return SERVER_BUNDLE;
+  if (process.env[IS_BUILT] !== undefined) return SERVER_MAIN;
   await using _lock = await MachineLock.take(BUILD_DIR);
   const turbo = [
     'turbo',
@@ -88,8 +88,7 @@ async function buildServer(): Promise<string> {
       cause: error,
     });
   }
-  await bundleServer();
-  return SERVER_BUNDLE;
+  return SERVER_MAIN;
 }
 
 async function build(program: GoProgram): Promise<string> {

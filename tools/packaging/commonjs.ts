@@ -1,8 +1,9 @@
 import { cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { basename, join, relative } from 'node:path';
+import { join, relative } from 'node:path';
 
 import { build, type Plugin } from 'rolldown';
 
+import { copyLicenses } from './licenses.ts';
 import type { Package } from './workspace.ts';
 
 /**
@@ -52,10 +53,7 @@ export async function buildCommonJs({ folder, manifest }: Package): Promise<void
     if (file.endsWith('.d.ts')) cpSync(join(dist, file), join(cjs, file));
   }
   writeFileSync(join(cjs, 'package.json'), '{ "type": "commonjs" }\n');
-  copyLicenses(
-    output.flatMap((file) => (file.type === 'chunk' ? file.moduleIds : [])),
-    cjs,
-  );
+  copyLicenses(output, cjs);
 }
 
 function isEsmOnly(name: string, dependent: string): boolean {
@@ -77,16 +75,4 @@ function importMeta(dist: string): Plugin {
     renderChunk: (code, { fileName }) =>
       code.replaceAll('__DIST__', `'${'../'.repeat(fileName.split('/').length)}dist'`),
   };
-}
-
-/** Inlined code must ship with its license. If a path had that word in it, pnpm would leave out ours. */
-function copyLicenses(modules: readonly string[], cjs: string): void {
-  const folders = modules.flatMap(
-    (id) => /^.*[/\\]node_modules[/\\](?:@[^/\\]+.)?[^/\\]+/.exec(id) ?? [],
-  );
-  for (const folder of new Set(folders)) {
-    for (const file of readdirSync(folder).filter((name) => /^licen[cs]e/i.test(name))) {
-      cpSync(join(folder, file), join(cjs, 'third-party', `${basename(folder)}.txt`));
-    }
-  }
 }

@@ -7,9 +7,12 @@ import { packagesOf, ROOT } from './workspace.ts';
 /** The licences of what a package bundles. */
 const THIRD_PARTY: Readonly<Record<string, readonly string[]>> = {
   '@ml/config': ['zod', 'yaml'].map((name) => `dist/third-party/${name}.txt`),
-  '@ml/server': ['libraries', 'inter', 'geist-mono'].map(
-    (name) => `dist/web/third-party/${name}.txt`,
-  ),
+  '@ml/server': [
+    ...['libraries', 'inter', 'geist-mono'].map((name) => `dist/web/third-party/${name}.txt`),
+    ...['fastify', 'prom-client', 'protobufjs', 'yaml', 'zod'].map(
+      (name) => `dist/third-party/${name}.txt`,
+    ),
+  ],
 };
 
 for (const { manifest } of packagesOf(ROOT)) {

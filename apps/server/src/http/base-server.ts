@@ -19,8 +19,10 @@ export function baseServer(): FastifyInstance {
     forceCloseConnections: true,
     logger: false,
     routerOptions: { ignoreTrailingSlash: true },
-    // No route has a JSON Schema. Without these, Fastify loads its two compilers, which are 110 files.
-    schemaController: { compilersFactory: { buildValidator: noCompiler, buildSerializer: noCompiler } },
+    // No route has a JSON Schema. By default Fastify would still load its two schema compilers, which are 110 files.
+    schemaController: {
+      compilersFactory: { buildValidator: noCompiler, buildSerializer: noCompiler },
+    },
   });
   compressAnswers(app);
   app.addHook('onRequest', (_request, reply, done) => {

@@ -1,4 +1,5 @@
 import { readFileSync } from 'node:fs';
+import { CODE_FOLDER, PACKAGE_ROOT } from '../package-root.ts';
 
 /** What is known about the running build. */
 export interface BuildInfo {
@@ -13,19 +14,20 @@ export interface BuildInfo {
  * ML_BUILD_BRANCH win over both. What none provides is `unknown`.
  */
 export function buildInfo(env: NodeJS.ProcessEnv): BuildInfo {
-  const built = textsIn('../build.json');
+  const built = textsIn(new URL('build.json', CODE_FOLDER));
   const {
-    ML_BUILD_VERSION: version = textsIn('../../package.json').get('version') ?? 'unknown',
+    ML_BUILD_VERSION: version = textsIn(new URL('package.json', PACKAGE_ROOT)).get('version') ??
+      'unknown',
     ML_BUILD_REVISION: revision = built.get('revision') ?? 'unknown',
     ML_BUILD_BRANCH: branch = built.get('branch') ?? 'unknown',
   } = env;
   return { version, revision, branch, nodeVersion: process.version };
 }
 
-/** The strings of a JSON file, by its path from this one. None if there is no such file: build.json comes with a build. */
-function textsIn(path: string): ReadonlyMap<string, string> {
+/** The strings of a JSON file. None if there is no such file: build.json comes with a build. */
+function textsIn(file: URL): ReadonlyMap<string, string> {
   try {
-    const content: object = JSON.parse(readFileSync(new URL(path, import.meta.url), 'utf8'));
+    const content: object = JSON.parse(readFileSync(file, 'utf8'));
     return new Map(Object.entries(content).filter(([, value]) => typeof value === 'string'));
   } catch {
     return new Map();
