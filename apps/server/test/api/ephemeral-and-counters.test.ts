@@ -155,3 +155,20 @@ describe('the guards of plain values', () => {
     expect(await statusesOf(at(0), ALL)).toEqual(new Set([403]));
   });
 });
+
+test.each(['.', '..'])(
+  'the key %s works for a counter, and is refused for a value',
+  async (key) => {
+    expect(await command(`counter add ${key} 4`)).toBe('4\n');
+    expect(await at(0)('GET', '/counters')).toEqual([{ key, total: 4 }]);
+    expect(await at(0)('POST', `/counters/other?name=${key}`, '3')).toBe(400);
+    expect(await command(`counter delete ${key}`)).toContain('which was 4');
+    for (const line of [`kv put ${key} 1`, `kv put --ttl=1m ${key} 1`])
+      await expect(command(line)).rejects.toThrow('other than . and ..');
+    // A client resolves the dots of a path before it sends the request.
+    const { pathname: url } = new URL(`http://${host}/api/v1/kv/${key}`);
+    const app = pagesOf(cluster.members[0], cluster);
+    const answer = await app.inject({ method: 'PUT', url, payload: '1', headers: { host } });
+    expect(answer.json().next).toContain('the keys . and ..');
+  },
+);

@@ -1,4 +1,5 @@
 import { batch, computed, effect, type ReadonlySignal, signal } from '@preact/signals';
+import { keyPath } from '../../src/contract/key-path.ts';
 import type { Problem } from '../../src/contract/schema/common.ts';
 import type { JsonValue } from '../../src/contract/schema/values.ts';
 import { valueVersion } from '../../src/contract/value-version.ts';
@@ -63,7 +64,7 @@ export async function writeValue(
   { key, json, replaces }: { readonly key: string; readonly json: Json; readonly replaces: Json },
   token: string,
 ): Promise<void> {
-  const url = urlOf(pathOf(key), { replaces: valueVersion(replaces) });
+  const url = urlOf(keyPath('kv', key, { replaces: valueVersion(replaces) }));
   const method = json === undefined ? 'DELETE' : 'PUT';
   const pending = ownWrites.peek().get(key)?.earlier ?? [];
   const earlier = new Set([...pending, streamed.peek()?.get(key), replaces]);
@@ -161,8 +162,4 @@ function catchUp(covered?: ReadonlySet<OwnWrite>): void {
       return [key, lags ? write : { json: write.json, earlier: new Set() }];
     }),
   );
-}
-
-function pathOf(key: string): string {
-  return `kv/${encodeURIComponent(key.toWellFormed())}`;
 }

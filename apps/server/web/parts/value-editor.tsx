@@ -42,8 +42,6 @@ export function ValueEditor({ name, texts }: ValueEditorProps): JSX.Element {
     form.current?.scrollIntoView({ block: 'nearest' });
   }, [name]);
   const isReadOnly = CHANGES_AT !== undefined || LACKS_VALUES_FILE;
-  // A browser resolves these in a URL's path, even if they are escaped.
-  const isDots = key === '.' || key === '..';
   const hasConflict = shown.base !== stored && !isSending;
   const edit = (change: Partial<Draft>): void => {
     draft.value = { ...shown, ...change };
@@ -94,11 +92,6 @@ export function ValueEditor({ name, texts }: ValueEditorProps): JSX.Element {
               onInput={(event) => edit({ key: event.currentTarget.value })}
             />
           </label>
-          {isDots && (
-            <p class="small warn-text">
-              A URL cannot name this key, so only a program can change it.
-            </p>
-          )}
           {hidesSpace(key) && (
             <p class="small warn-text">
               The spaces belong to the key: <KeyName name={key} />
@@ -145,11 +138,11 @@ export function ValueEditor({ name, texts }: ValueEditorProps): JSX.Element {
               <button
                 type="submit"
                 class="button strong"
-                disabled={key === '' || isDots || shown.text === ''}
+                disabled={key === '' || shown.text === ''}
               >
                 Save
               </button>
-              {name !== undefined && stored !== undefined && !isDots && (
+              {name !== undefined && stored !== undefined && (
                 <button
                   type="button"
                   class="button"

@@ -1,5 +1,6 @@
 import type { JSX } from 'preact';
 import { byteSize, grouped } from '../../src/contract/format.ts';
+import { keyPath } from '../../src/contract/key-path.ts';
 import type { StoreEntry, StoreValue } from '../../src/contract/schema/store.ts';
 import { address, linkTo } from '../address.ts';
 import { download, problemIn, read } from '../data/api.ts';
@@ -81,8 +82,7 @@ function Value({
   readonly name: string;
   readonly version: number | undefined;
 }): JSX.Element {
-  const ask = (signal: AbortSignal) =>
-    read<StoreValue>(`store/${encodeURIComponent(name)}`, {}, signal);
+  const ask = (signal: AbortSignal) => read<StoreValue>(keyPath('store', name), {}, signal);
   const { answer: value, problem } = useAnswer(name, RETRY_MS, ask, version);
   if (value === undefined) return <Unanswered what="values" problem={problem} />;
   return (

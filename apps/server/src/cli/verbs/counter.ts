@@ -1,3 +1,4 @@
+import { keyPath } from '../../contract/key-path.ts';
 import type { CounterTotal } from '../../contract/schema/values.ts';
 import { json, lines, table } from './text.ts';
 import { exitCodes, usageError, type Verb } from './verb.ts';
@@ -56,5 +57,5 @@ export const counterDelete: Verb = {
 };
 
 function pathOf([key = '']: readonly string[]): string {
-  return `/counters/${encodeURIComponent(key)}`;
+  return keyPath('/counters', key);
 }

@@ -1,6 +1,7 @@
 import { isRecord } from '@ml/runtime/internal';
 import type { FastifyReply, FastifyRequest } from 'fastify';
-import type * as z from 'zod';
+import * as z from 'zod';
+import { DOT_KEYS, KEY_PLACEHOLDER } from '../../contract/key-path.ts';
 import { ProblemError } from '../../contract/problem.ts';
 import type { ClusterWatch } from '../../watch/cluster-watch.ts';
 import type { HttpContext } from '../context.ts';
@@ -57,16 +58,25 @@ export interface Endpoint extends EndpointSpec<z.ZodObject, z.ZodType> {
   handle(sources: Sources, request: FastifyRequest, reply: FastifyReply): unknown;
 }
 
+const dotKeyQuery = z.object({
+  name: z
+    .enum(DOT_KEYS)
+    .optional()
+    .describe(`The key . or .., which a path cannot hold. Write ${KEY_PLACEHOLDER} in the path.`),
+});
+
 /** An endpoint whose function gets only requests that fit. */
 export function endpoint<Q extends z.ZodObject, B extends z.ZodType = z.ZodType>(
   spec: EndpointSpec<Q, B> & { readonly run: (call: Call<Q, B>) => unknown },
 ): Endpoint {
   const { run, ...rest } = spec;
+  const query = spec.path.endsWith('{key}') ? spec.query.extend(dotKeyQuery.shape) : spec.query;
   return {
     ...rest,
+    query,
     handle: (sources, request, reply) =>
       run({
-        query: parseQuery(spec.query, request.query),
+        query: parseQuery(query, request.query),
         body:
           spec.body &&
           parse(
@@ -74,7 +84,7 @@ export function endpoint<Q extends z.ZodObject, B extends z.ZodType = z.ZodType>
             spec.parseBody ? spec.parseBody(request.body) : request.body,
             'The body',
           ),
-        rest: restOf(request.params),
+        rest: restOf(request),
         request,
         reply,
         ...sources,
@@ -97,9 +107,13 @@ function parseQuery<Q extends z.ZodObject>(schema: Q, query: unknown): z.output<
   return parse(schema, query, 'The parameters');
 }
 
-function restOf(params: unknown): string {
-  const rest = typeof params === 'object' && params !== null && '*' in params && params['*'];
-  return typeof rest === 'string' ? rest : '';
+/** @throws {ProblemError} if the path and the parameter name two keys */
+function restOf({ params, query }: FastifyRequest): string {
+  const rest = isRecord(params) && typeof params['*'] === 'string' ? params['*'] : '';
+  const name = isRecord(query) ? query['name'] : undefined;
+  if (typeof name !== 'string') return rest;
+  if (rest === KEY_PLACEHOLDER) return name;
+  throw parameterProblem(`name gives the key, so the path must end in /${KEY_PLACEHOLDER}`);
 }
 
 /** @throws {ProblemError} when the text is no JSON that fits the schema */
