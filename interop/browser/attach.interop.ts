@@ -125,3 +125,47 @@ test('the console shows the cluster, a member that fails, and that its server is
   expect((await server.stop()).code).toBe(0);
   await page.getByText('ml-server does not answer').waitFor();
 });
+
+/** A replica in a process of its own, which can be killed or frozen. */
+async function replica(seeds: string[]) {
+  const options = { join: seeds, label: 'shop', host: '127.0.0.1', port: 0, secret, log: false };
+  const program = `
+    const { joinCluster } = await import('@ml/cluster');
+    const cluster = await joinCluster(${JSON.stringify(options)});
+    await cluster.ready();
+    console.log('ready', cluster.address, cluster.self.id);`;
+  const child = cleanup.use(
+    await ManagedProcess.start({
+      name: 'replica',
+      command: process.execPath,
+      args: ['--input-type=module', '--eval', program],
+      cwd: import.meta.dirname,
+    }),
+  );
+  const [, address, id] = /ready (\S+) (\S+)/.exec(await child.line(/ready /));
+  return { child, address, id };
+}
+
+test('the doctor names a crashed replica that the others have dropped, unless it is dismissed', async () => {
+  const first = await replica([]);
+  const { child, address, id } = await replica([first.address]);
+  await child.kill();
+  const ask = (...flags: string[]) => doctor([first.address, address, ...flags]);
+  await expect.poll(async () => (await ask()).text).toContain('sees 1 of 1 members');
+  expect(await ask()).toEqual({ code: 1, text: expect.stringContaining(`${id} is missing`) });
+  expect((await ask(`--dismiss=${id}`)).code).toBe(0);
+  expect((await ask('--dismiss', id)).code).toBe(2);
+});
+
+test('the console blames a frozen replica, and not its own server', async () => {
+  const { child, address } = await replica([]);
+  const server = await mlServer(['attach', address, '-server.http-listen-port=0']);
+  const [url] = /http:\S+\/ui\//.exec(await server.line(/serving the console/));
+  const { page } = await cleanup.use(await Browser.start()).open();
+  await page.goto(url);
+  await page.getByText('1 member, no findings').waitFor();
+  child.signal('SIGSTOP');
+  const blame = page.getByText(/no member answers|ml-server does not answer/).first();
+  expect(await blame.textContent({ timeout: 60_000 })).toContain('no member answers');
+  await child.kill();
+});

@@ -75,10 +75,25 @@ async function open(path: string): Promise<WatchedPage> {
 /** What axe finds that keeps people from using the page. */
 async function barriers(page: Page): Promise<readonly string[]> {
   await page.evaluate(axe.source);
+  // Halfway through a transition, text has less contrast.
+  await page.waitForFunction(() =>
+    document.getAnimations().every(({ playState }) => playState !== 'running'),
+  );
   const { violations } = await page.evaluate<AxeResults>('axe.run()');
   return violations
     .filter(({ impact }) => impact === 'serious' || impact === 'critical')
     .flatMap(({ id, nodes }) => nodes.map(({ html }) => `${id}: ${html.slice(0, 200)}`));
+}
+
+/** Records the messages of the status line. Each shows for only 4 s, which a busy machine can miss. */
+async function announcements(page: Page): Promise<() => Promise<string>> {
+  const said = await page.locator('.toast').evaluateHandle((line) => {
+    const texts = [];
+    const changes = { childList: true, characterData: true, subtree: true };
+    new MutationObserver(() => texts.push(line.textContent)).observe(line, changes);
+    return texts;
+  });
+  return async () => (await said.jsonValue()).join('\n');
 }
 
 /** Compares the numbers of the overview with those of the API. */
@@ -119,7 +134,6 @@ describe('the console of three Go members and three of ours', () => {
       const { page, complaints, requests } = await open(path);
       for (const colorScheme of ['light', 'dark'] as const) {
         await page.emulateMedia({ colorScheme });
-        await page.waitForTimeout(300);
         expect(await barriers(page), `in ${colorScheme} colours`).toEqual([]);
       }
       expect(complaints).toEqual([]);
@@ -237,14 +251,17 @@ describe('the console of three Go members and three of ours', () => {
       await expectNumbersOfApi(page);
       const whileDead = Date.now();
 
+      const said = await announcements(page);
       await tabTo(page, 'Forget…');
       await page.keyboard.press('Enter');
       await page.getByRole('heading', { name: 'Forget ts-2?' }).waitFor();
       await tabTo(page, 'Forget');
       await page.keyboard.press('Enter');
-      await page.getByRole('status').getByText('ts-2 forgotten here, spreading').waitFor();
-      // The instance that left in the test before is still awaited, but the forgotten one is not.
-      await expect.poll(() => headline.textContent(), SOON).toBe('go-2 is missing');
+      await expect.poll(said, SOON).toContain('ts-2 forgotten here, spreading');
+      // The instance that left in the test before is missing for three minutes, but the forgotten one is not.
+      await expect
+        .poll(() => headline.textContent(), SOON)
+        .toMatch(/^(go-2 is missing|All 4 instances are healthy)$/);
       await eventually(() => cluster.expectAgreement(), { what: 'the others forget ts-2' });
 
       await page.goto(`${url}/ui/journal?t=${whileDead}`);
@@ -266,10 +283,12 @@ describe('the console of a cluster in trouble', () => {
     cleanup.defer(async () => await app.close());
     const { page } = await browser.open();
     await page.goto(`${simulated}/ui/`);
+    const said = await announcements(page);
     await page.getByRole('button', { name: 'Forget…' }).click();
+    await page.getByRole('dialog').waitFor();
     expect(await barriers(page)).toEqual([]);
     await page.getByRole('dialog').getByRole('button', { name: 'Forget' }).click();
-    await page.getByText('ingester-zone-b-3 forgotten here, spreading').waitFor();
+    await expect.poll(said, SOON).toContain('ingester-zone-b-3 forgotten here, spreading');
     await expect.poll(() => page.locator('h1').textContent(), SOON).toContain('1 of 29 instances');
   });
 

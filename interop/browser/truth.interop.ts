@@ -45,6 +45,19 @@ async function servers(count: number, ring = {}): Promise<SimCluster> {
   return cluster;
 }
 
+test("the Ring view offers no example of a product's series, and judges none that lacks labels", async () => {
+  const app = await simulatedServer({ size: 3, scenario: 'healthy', uptimeMs: 60_000 });
+  const { page, go } = await serve(app);
+  await go('ring');
+  const field = page.getByLabel('Who holds this key?');
+  expect(await field.getAttribute('placeholder')).toContain('all its labels');
+  expect(await page.locator('.examples a').allTextContents()).toEqual([]);
+  await type(page.getByLabel('Tenant'), 'anonymous');
+  await type(field, '{service_name="cart5"}\n');
+  await page.getByText('fewer labels have another token').waitFor();
+  expect(await page.locator('.walk').count()).toBe(0);
+});
+
 test('a key of digits is a key', async () => {
   await using cluster = await servers(6);
   const { page, go, api } = await serve(pagesOf(cluster.members[0], cluster));

@@ -3,10 +3,11 @@ import { joinCluster } from '@ml/cluster';
 import { joinKv } from '@ml/kv/node';
 import { joinRing } from '@ml/ring';
 import { recordingLogger } from '@ml/runtime';
-import { beforeAll, expect, test } from 'vitest';
+import { beforeAll, expect, onTestFinished, test } from 'vitest';
 
 import { Browser } from '../harness/browser.ts';
 import { BUILD_LIMIT_MS, serverMain } from '../harness/build.ts';
+import { Cleanup } from '../harness/cleanup.ts';
 import { ManagedProcess } from '../harness/managed-process.ts';
 import { choose, type } from './keyboard.ts';
 
@@ -130,4 +131,54 @@ test("what if a worker goes: its tasks move; and the journal's first event is no
     .getByText(ok ? 'joining or leaving' : 'The ring at this moment is not known')
     .waitFor();
   expect(await page.getByRole('list', { name: 'Colours' }).count()).toBe(Number(ok));
+});
+
+/** Three workers that run `size` keys, and what the console says of the removal of `a`. */
+async function whatIfRemoved(size: number, placement: object) {
+  const cleanup = new Cleanup();
+  onTestFinished(() => cleanup[Symbol.asyncDispose]());
+  const options = { host: '127.0.0.1', port: 0, label: 'shop', secret, log: false };
+  const [join, rings] = [[], []];
+  for (const name of ['a', 'b', 'c']) {
+    const kv = cleanup.use(await joinKv({ name, join: [...join], ...options }));
+    join.push(`127.0.0.1:${kv.memberlist.self.address.port}`);
+    rings.push(cleanup.use(await joinRing({ kv, name: 'crawlers' })));
+  }
+  const keys = Array.from({ length: size }, (_, at) => `site-${at}`);
+  const crawl = (_, { signal }) => new Promise((end) => signal.addEventListener('abort', end));
+  const tasks = rings.map((ring) => ring.runPerKey(keys, crawl, placement));
+  const owned = () => tasks.map((one) => [...one.owned]);
+  const flags = ['-memberlist.cluster-label=shop', '-server.http-listen-port=0'];
+  const server = cleanup.use(
+    await ManagedProcess.start({
+      name: 'console',
+      command: process.execPath,
+      args: [await serverMain(), 'console', ...join, ...flags],
+      env: { ML_CLUSTER_SECRET: secret },
+    }),
+  );
+  const [url] = /http:\S+\/ui\//.exec(await server.line(/serving the console/));
+  const { page } = await cleanup.use(await Browser.start()).open();
+  await page.goto(url);
+  await page
+    .getByRole('heading', { name: `${size} tasks on 3 workers`, exact: true })
+    .waitFor(SOON);
+  await expect.poll(() => owned().map(({ length }) => length)).toEqual(Array(3).fill(size / 3));
+  await page.goto(`${url}what-if?do=remove&i=a`);
+  const answer = page.locator('.answer').filter({ hasText: 'to other workers' });
+  return { said: await answer.textContent(SOON), owned, remove: () => rings[0].leave() };
+}
+
+test('what if warns of the keys that maxTasks leaves without a worker', async () => {
+  const { said } = await whatIfRemoved(6, { balance: true, maxTasks: 2 });
+  expect(said).toContain('2 keys would not run');
+});
+
+test('what if also counts the tasks that move between the remaining workers', async () => {
+  const { said, owned, remove } = await whatIfRemoved(600, { balance: true });
+  const before = owned();
+  await remove();
+  await expect.poll(() => owned().map(({ length }) => length)).toEqual([0, 300, 300]);
+  const moved = owned().flatMap((keys, at) => keys.filter((key) => !before[at].includes(key)));
+  expect(said).toContain(`${moved.length} of 600 tasks move`);
 });
