@@ -20,7 +20,7 @@ const OPTIONS = {
   },
 };
 /** The exit codes for the verdicts of `ring show` and `ring wait`. */
-const VERDICTS: readonly unknown[] = [3, 4];
+const VERDICTS: readonly unknown[] = [3, 4, 5];
 
 const servers = new Set<ChildProcess>();
 process.once('exit', () => {

@@ -1,6 +1,7 @@
+import { crashedUnixSOf } from '@ml/ring/internal';
 import { InstanceDesc, RingDesc } from '@ml/ring/model';
 import { BoundedMap } from '@ml/runtime/internal';
-import { canReplace, RESTART_MS, SURGE_MS } from './succession.ts';
+import { type End, type Start, successorsOf } from './succession.ts';
 
 /** An instance that is no longer in its ring. */
 export interface Departure {
@@ -12,29 +13,17 @@ export interface Departure {
   readonly crashedUnixMs: number | undefined;
 }
 
-/** The end of the wait for a crashed instance that has not returned. */
-export interface Settlement {
-  readonly id: string;
-  /** Undefined if an operator has forgotten the instance. */
-  readonly successor: string | undefined;
-}
-
-interface Awaited extends Departure {
-  /** An instance that registered at this time or later can replace it. */
-  readonly successorsFromUnixMs: number;
-}
-
-/** A new instance that was taken for the late successor of one that was scaled down. */
-interface Refill {
-  readonly departure: Awaited;
-  readonly successor: string;
-  readonly startedUnixMs: number;
-}
+/** A change in the wait for a crashed instance that has not returned. */
+export type Settlement =
+  | { readonly type: 'forgotten'; readonly id: string }
+  | { readonly type: 'replaced'; readonly id: string; readonly successor: string }
+  /** A later leave has shown that its supposed successor was part of a restart. */
+  | { readonly type: 'reopened'; readonly id: string };
 
 /** Names that are remembered in each of the lists. */
-const MAX_REMEMBERED = 1000;
-/** Instances that register within this time of each other were started together, so neither is the other's successor. */
-const SAME_START_MS = 30_000;
+const MAX_REMEMBERED = 5000;
+/** Until a start is this old, later leaves and crashes can change whom it has replaced. */
+const FINAL_AFTER_MS = 3_600_000;
 /** The address in the tombstone of an instance that an operator has forgotten. Readers of a ring skip tombstones. */
 const FORGOTTEN = 'forgotten';
 
@@ -53,11 +42,14 @@ export function forgottenTombstone(id: string, stored: RingDesc, unixMs: number)
  * forgotten. One without an ordinal comes back under another name, so a new instance replaces it.
  */
 export class Departures {
-  readonly #missing = new BoundedMap<string, Awaited>(MAX_REMEMBERED);
-  /** When each new instance registered, until it replaces one. It may have gone again before the ring drops a crashed one. */
-  readonly #newcomers = new BoundedMap<string, number>(MAX_REMEMBERED);
-  /** Instances that were forgotten or replaced. */
-  readonly #settled = new BoundedMap<string, Refill | undefined>(MAX_REMEMBERED);
+  /** The instances that are missing, or whose replacement is not final yet. */
+  readonly #gone = new BoundedMap<string, Departure & End>(MAX_REMEMBERED);
+  /** The new instances, also those that have gone again. */
+  readonly #starts = new BoundedMap<string, Start>(MAX_REMEMBERED);
+  /** Instances that were forgotten, or whose replacement is final. */
+  readonly #settled = new BoundedMap<string, true>(MAX_REMEMBERED);
+  #replaced: ReadonlySet<string> = new Set();
+  #missing: readonly Departure[] = [];
   #seen: RingDesc = RingDesc.empty;
   /** Most changes of a ring are heartbeats, which replace nobody. */
   #hasChanged: boolean = false;
@@ -65,12 +57,12 @@ export class Departures {
 
   /** The earliest first. */
   get missing(): readonly Departure[] {
-    return this.#earliestFirst();
+    return this.#missing;
   }
 
   /** Whether an instance is known not to return. */
   isSettled(id: string): boolean {
-    return this.#settled.has(id);
+    return this.#settled.has(id) || this.#replaced.has(id);
   }
 
   /** The settlements since the last call. */
@@ -86,6 +78,8 @@ export class Departures {
     const before = this.#seen;
     if (stored === before) return;
     this.#seen = stored;
+    const silentSince = ({ id, state, heartbeatUnixS }: InstanceDesc): number | undefined =>
+      wasSilent(id) && state !== 'LEAVING' ? heartbeatUnixS : undefined;
     for (const [at, entry] of stored.instances.entries()) {
       if (before.instances[at] === entry) continue;
       const old = before.get(entry.id);
@@ -93,82 +87,87 @@ export class Departures {
         if (old?.isLeft !== false) this.#arrive(entry, before.size === 0 ? 0 : unixMs);
         continue;
       }
-      if (old === undefined)
-        this.#depart(entry, Math.min(unixMs, entry.heartbeatUnixS * 1000), false);
-      else if (!old.isLeft) this.#depart(old, unixMs, wasSilent(old.id));
-      if (entry.addr === FORGOTTEN) this.#settle(entry.id);
+      if (old === undefined) {
+        if (!this.isSettled(entry.id) && !this.#gone.has(entry.id)) this.#arrive(entry, 0);
+        this.#depart(entry, Math.min(unixMs, entry.heartbeatUnixS * 1000), crashedUnixSOf(entry));
+      } else if (!old.isLeft) this.#depart(old, unixMs, crashedUnixSOf(entry) ?? silentSince(old));
+      if (entry.addr === FORGOTTEN) this.#forget(entry.id);
     }
     // Without a tombstone: the key was deleted, or this node was cut off for longer than tombstones last.
     for (const [at, old] of before.instances.entries()) {
       if (stored.instances[at] !== old && !old.isLeft && !stored.has(old.id))
-        this.#depart(old, unixMs, wasSilent(old.id));
+        this.#depart(old, unixMs, silentSince(old));
     }
-    if (this.#hasChanged) this.#replace();
-  }
-
-  #earliestFirst(): readonly Awaited[] {
-    return [...this.#missing.values()].sort((a, b) => a.unixMs - b.unixMs);
+    if (this.#hasChanged) this.#match(unixMs);
   }
 
   #arrive({ id, registeredUnixS }: InstanceDesc, seenUnixMs: number): void {
     this.#hasChanged = true;
-    const hasReturned = this.#missing.delete(id);
     this.#settled.delete(id);
-    if (!hasReturned) this.#newcomers.set(id, registeredUnixS * 1000 || seenUnixMs);
+    const hasReturned = this.#gone.delete(id);
+    if (hasReturned) return;
+    this.#starts.set(id, { name: id, startedUnixMs: registeredUnixS * 1000 || seenUnixMs });
   }
 
-  #depart(instance: InstanceDesc, unixMs: number, wasSilent: boolean): void {
-    const { id, zone, state, heartbeatUnixS, registeredUnixS } = instance;
+  #depart(instance: InstanceDesc, unixMs: number, crashedUnixS: number | undefined): void {
+    const { id, zone, registeredUnixS } = instance;
     this.#hasChanged = true;
     if (this.#settled.has(id)) return;
-    const lastSeenUnixMs = Math.min(unixMs, heartbeatUnixS * 1000);
-    const crashedUnixMs = wasSilent && state !== 'LEAVING' ? lastSeenUnixMs : undefined;
-    // Registrations have whole seconds, and the one of a successor can be in the second of the departure.
-    const afterStart = Math.min(
-      registeredUnixS * 1000 + SAME_START_MS,
-      crashedUnixMs ?? unixMs - 999,
-    );
-    const successorsFromUnixMs = Math.max(lastSeenUnixMs - SURGE_MS, afterStart);
-    this.#missing.set(id, { id, zone, unixMs, crashedUnixMs, successorsFromUnixMs });
-    if (crashedUnixMs !== undefined) this.#undoRefills(crashedUnixMs);
+    const crashedUnixMs =
+      crashedUnixS === undefined ? undefined : Math.min(unixMs, crashedUnixS * 1000);
+    this.#gone.set(id, {
+      id,
+      zone,
+      unixMs,
+      crashedUnixMs,
+      name: id,
+      startedUnixMs: this.#starts.get(id)?.startedUnixMs || registeredUnixS * 1000,
+      // Registrations have whole seconds, and that of a successor can be in the second of a leave.
+      endedUnixMs: crashedUnixMs ?? unixMs - 1000,
+      isGraceful: crashedUnixMs === undefined,
+    });
   }
 
-  /** A ring drops a crashed instance after minutes. Its successor may by then have been matched with an old scale-down. */
-  #undoRefills(crashedUnixMs: number): void {
-    for (const [id, refill] of this.#settled) {
-      if (refill === undefined || refill.startedUnixMs <= crashedUnixMs) continue;
-      this.#settled.delete(id);
-      this.#missing.set(id, refill.departure);
-      this.#newcomers.set(refill.successor, refill.startedUnixMs);
-    }
+  #forget(id: string): void {
+    this.#hasChanged = true;
+    if (this.#gone.get(id)?.isGraceful === false && !this.#replaced.has(id))
+      this.#settlements.push({ type: 'forgotten', id });
+    this.#settle(id);
   }
 
-  #settle(id: string, successor?: string, refill?: Refill): void {
-    if (this.#missing.get(id)?.crashedUnixMs !== undefined)
-      this.#settlements.push({ id, successor });
-    this.#missing.delete(id);
-    this.#settled.set(id, refill);
+  #settle(id: string): void {
+    this.#gone.delete(id);
+    this.#settled.set(id, true);
   }
 
-  #replace(): void {
+  #match(unixMs: number): void {
     this.#hasChanged = false;
-    // The latest first: an instance that restarts under a new name must not hide an earlier crash.
-    for (const departure of this.#earliestFirst().toReversed()) {
-      const { id, unixMs, crashedUnixMs, successorsFromUnixMs } = departure;
-      if (ORDINAL.test(id)) continue;
-      const [successor, startedUnixMs = 0] =
-        [...this.#newcomers].find(
-          ([name, startedUnixMs]) =>
-            name !== id &&
-            startedUnixMs >= successorsFromUnixMs &&
-            (crashedUnixMs === undefined
-              ? this.#seen.get(name)?.isLeft === false
-              : canReplace({ name, startedUnixMs }, { name: id, lastSeenUnixMs: crashedUnixMs })),
-        ) ?? [];
-      if (successor === undefined) continue;
-      this.#newcomers.delete(successor);
-      const isRefill = crashedUnixMs === undefined && startedUnixMs - unixMs >= RESTART_MS;
-      this.#settle(id, successor, isRefill ? { departure, successor, startedUnixMs } : undefined);
+    const gone = [...this.#gone.values()].sort((a, b) => a.unixMs - b.unixMs);
+    const replaceable = gone.filter(({ id }) => !ORDINAL.test(id));
+    const starts = [...this.#starts.values()];
+    const successors = successorsOf(replaceable, starts);
+    for (const departure of gone) {
+      const { id, isGraceful } = departure;
+      const next = successors.get(departure);
+      if (!isGraceful && this.#replaced.has(id) === (next === undefined)) {
+        this.#settlements.push(
+          next ? { type: 'replaced', id, successor: next.name } : { type: 'reopened', id },
+        );
+      }
+      // The earliest starts become final first, so the rest of a rollout keeps its pairs.
+      if (next && unixMs - next.startedUnixMs > FINAL_AFTER_MS) {
+        this.#settle(id);
+        this.#starts.delete(next.name);
+      }
     }
+    // An instance that is silent in the ring may still need an old start as its successor.
+    const neededFromUnixMs = this.#seen.instances.reduce(
+      (earliest, one) => (one.isLeft ? earliest : Math.min(earliest, one.heartbeatUnixS * 1000)),
+      unixMs - FINAL_AFTER_MS,
+    );
+    for (const { name, startedUnixMs } of starts)
+      if (startedUnixMs < neededFromUnixMs) this.#starts.delete(name);
+    this.#replaced = new Set([...successors.keys()].map(({ id }) => id));
+    this.#missing = gone.filter((one) => !successors.has(one));
   }
 }

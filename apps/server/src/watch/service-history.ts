@@ -1,6 +1,6 @@
 import type { Survey } from '@ml/cluster/internal';
 import { BoundedMap } from '@ml/runtime/internal';
-import { canReplace, RESTART_MS } from './succession.ts';
+import { successorsOf } from './succession.ts';
 
 /** As many as one survey asks, and as many again that have gone. */
 const MAX_PROCESSES = 4000;
@@ -13,8 +13,7 @@ export interface Process {
   readonly startedUnixMs: number;
   readonly lastSeenUnixMs: number;
   /**
-   * `silent`: others list it, but it gives no report. `left`: it has left gracefully, or was dismissed. `lost`: it has gone
-   * in any other way.
+   * `silent`: others list it, but it gives no report. `left`: it has left gracefully. `lost`: it has gone in any other way.
    */
   readonly state: 'present' | 'silent' | 'left' | 'lost';
 }
@@ -22,20 +21,32 @@ export interface Process {
 /** The processes of a `joinCluster` cluster over time, from the members' own records and from earlier surveys. */
 export class ServiceHistory {
   readonly #processes = new BoundedMap<string, Process>(MAX_PROCESSES);
+  readonly #dismissed: Set<string>;
+
+  /** @param dismissed the ids of members that never count as missing */
+  constructor(dismissed: readonly string[] = []) {
+    this.#dismissed = new Set(dismissed);
+  }
 
   /** The members that went without leaving, and have not returned, been replaced or been dismissed. The earliest first. */
   get missing(): readonly Process[] {
     const all = [...this.#processes.values()];
     const unmatched = new Set(all.toSorted((a, b) => a.startedUnixMs - b.startedUnixMs));
-    const findsSuccessor = (gone: Process, fits: typeof isRestart): boolean =>
-      [...unmatched].some((next) => next !== gone && fits(next, gone) && unmatched.delete(next));
-    // Restarts come first, and the latest of them first, or a member that restarts would hide an earlier crash.
-    return all
+    const hasRestarted = (gone: Process): boolean =>
+      [...unmatched].some((next) => isRestart(next, gone) && unmatched.delete(next));
+    const ends = all
       .filter(hasGone)
       .sort((a, b) => b.lastSeenUnixMs - a.lastSeenUnixMs)
-      .filter((gone) => !findsSuccessor(gone, isRestart))
-      .filter((gone) => !findsSuccessor(gone, isReplacement) && gone.state === 'lost')
-      .reverse();
+      .filter(
+        (gone) => !hasRestarted(gone) && !(gone.state === 'lost' && this.#dismissed.has(gone.id)),
+      )
+      .map((gone) => ({
+        endedUnixMs: gone.lastSeenUnixMs,
+        isGraceful: gone.state === 'left',
+        ...gone,
+      }));
+    const successors = successorsOf(ends, [...unmatched]);
+    return ends.filter((end) => !end.isGraceful && !successors.has(end)).reverse();
   }
 
   /** Whether any member has or had this address. */
@@ -45,9 +56,9 @@ export class ServiceHistory {
 
   /** Stops waiting for a missing member. Returns false if no such member is missing. */
   dismiss(id: string): boolean {
-    const process = this.missing.find((one) => one.id === id);
-    if (process !== undefined) this.#processes.set(id, { ...process, state: 'left' });
-    return process !== undefined;
+    const isMissing = this.missing.some((one) => one.id === id);
+    if (isMissing) this.#dismissed.add(id);
+    return isMissing;
   }
 
   see({ reports }: Survey, unixMs: number): void {
@@ -79,7 +90,7 @@ export class ServiceHistory {
       const { id, name, address, hasLeft, joinedAgoMs, goneAgoMs } = departure;
       const known = this.#processes.get(id);
       if (listed.has(id)) continue;
-      // One witness of a graceful leave is enough, and a dismissal stays.
+      // One witness of a graceful leave is enough.
       if (known !== undefined && !hasLeft && !vanished.has(id)) continue;
       // The others give up on a member that hangs much later, and its replacement may have started by then.
       const silentUnixMs = vanished.get(id)?.state === 'silent' ? known?.lastSeenUnixMs : undefined;
@@ -98,13 +109,6 @@ export class ServiceHistory {
 
 function hasGone({ state }: Process): boolean {
   return state === 'left' || state === 'lost';
-}
-
-/** Whether a process has come for one of another name and address. One that starts long after a scale-down has not. */
-function isReplacement(next: Process, gone: Process): boolean {
-  if (gone.state === 'lost') return canReplace(next, gone);
-  const afterMs = next.startedUnixMs - gone.lastSeenUnixMs;
-  return afterMs > 0 && afterMs < RESTART_MS;
 }
 
 /** Whether a process has taken another's place. At the same address it may start before the others notice the end. */

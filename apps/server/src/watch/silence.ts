@@ -37,13 +37,21 @@ export function silenceEntries(
   ];
 }
 
-/** Says that a crashed instance is no longer missing. */
+/** Says that a crashed instance is no longer missing, or that it is missing again. */
 export function settlementEntry(
   ring: string,
-  { id, successor }: Settlement,
+  settlement: Settlement,
   unixMs: number,
 ): JournalEntry {
-  const why = successor === undefined ? 'it was forgotten' : `${successor} has replaced it`;
-  const text = `${id} is no longer missing: ${why}`;
-  return { unixMs, kind: 'instanceSettled', subject: id, text, ring, state: 'LEFT' };
+  const { id } = settlement;
+  const common = { unixMs, subject: id, ring, state: 'LEFT' };
+  if (settlement.type === 'reopened') {
+    const text = `${id} is missing again: the new instance has replaced one that left`;
+    return { kind: 'instanceMissing', text, ...common };
+  }
+  const why =
+    settlement.type === 'forgotten'
+      ? 'it was forgotten'
+      : `${settlement.successor} has replaced it`;
+  return { kind: 'instanceSettled', text: `${id} is no longer missing: ${why}`, ...common };
 }

@@ -105,7 +105,7 @@ describe('no false comfort', () => {
   });
 
   test.each([
-    [3000, 0],
+    [3000, 5],
     [3700, 3],
   ])('without settings, a ring that is silent for %i s exits with %i', async (ageS, code) => {
     await using cluster = await observed(undefined, []);
@@ -154,7 +154,7 @@ describe('the ring that takes the data', () => {
       await cluster.stop('w-0', { unregisters: false });
       await cluster.runFor(3000);
       expect(await cluster.cli('ring show')).toMatchObject({
-        code: 0,
+        code: 5,
         text: expect.stringContaining('Writes: work'),
       });
       await cluster.stop('w-1', { unregisters: true });
@@ -207,8 +207,15 @@ test.each([
   expect([found.key, found.note !== undefined]).toEqual([key, isAssumed]);
 });
 
-test('a selector without a profile type is no series of Pyroscope', () => {
-  expect(() => pyroscopeSeries('{service_name="cart5"}')).toThrow('all its labels');
+test('a selector without a profile type gets no verdict, because it is no series of Pyroscope', async () => {
+  await using cluster = await observed(pyroscope(), many('i', 3));
+  const owners = async (key: string) =>
+    (await cluster.app.inject({ url: '/api/v1/owners', query: { key, tenant: 'a' } })).json();
+  expect(await owners('{__name__="cpu", service_name="cart5"}')).toHaveProperty('walk');
+  expect(await owners('{service_name="cart5"}')).toMatchObject({
+    status: 400,
+    detail: expect.stringContaining('all its labels'),
+  });
 });
 
 test('a read-only port shows no button that writes', async () => {

@@ -7,11 +7,13 @@ import { run } from '../support/run-verb.ts';
 
 const MINUTE_MS = 60_000;
 
-/** Servers on one machine, which start 35 s apart. Their members all have the machine's name. */
-async function servers(ids: readonly string[]) {
+/** Servers on one machine, which start 35 s apart. By default, their members all have the machine's name. */
+async function servers(
+  ids: readonly string[],
+  memberlist: object = { nodeName: 'vm', randomizeNodeName: true },
+) {
   const cluster = new SimCluster();
   const start = async (id: string) => {
-    const memberlist = { nodeName: 'vm', randomizeNodeName: true };
     const server = cluster.add(id, { config: { memberlist } });
     await cluster.during(server.start());
     await cluster.runtime.runFor(35_000);
@@ -36,26 +38,44 @@ async function servers(ids: readonly string[]) {
   };
 }
 
-test('a crashed server stays missing beside later peers, with the time of its crash, until it is forgotten', async () => {
+test('a crashed server stays missing beside later peers, until it is forgotten', async () => {
   const { cluster, all, app, get, kill, wait, verdict, trouble } = await servers([...'abcd']);
-  const crashedAt = cluster.runtime.clock.unixMs();
   kill(all[0]);
   await wait(10);
   const { issues, total } = await get('cluster');
   expect([total, issues]).toMatchObject([3, [{ kind: 'missing', ids: ['a'], crashed: true }]]);
-  expect(Math.abs(issues[0].since - crashedAt)).toBeLessThan(16_000);
   expect(await verdict()).toMatchObject({ word: 'Degraded', headline: 'a is missing' });
-  expect((await run(app, 'ring show')).text).toMatch(/a is missing\. It has crashed/);
+  expect(await run(app, 'ring show')).toEqual({
+    code: 5,
+    text: expect.stringContaining('a is missing. It has crashed'),
+  });
   expect(await run(app, 'doctor cluster')).toEqual({
     code: 1,
     text: expect.stringContaining('a is missing'),
   });
-  expect((await trouble()).at(-1).bad).toBe(1);
-  expect((await get('journal?id=a')).entries[0].kind).toBe('instanceDropped');
 
   await cluster.during(run(app, 'ring forget a'));
   await wait(0.1);
   expect([(await verdict()).word, (await trouble()).at(-1).bad]).toEqual(['Healthy', 0]);
+  expect((await run(app, 'ring show')).code).toBe(0);
+});
+
+test('a server that the ring has dropped is told as a crash, with its time', async () => {
+  const { cluster, all, get, kill, wait } = await servers(['dev-3', 'dev-2', 'dev-1', 'dev-0']);
+  const crashedAt = cluster.runtime.clock.unixMs();
+  kill(all[0]);
+  await wait(10);
+  const [{ detail, since }] = (await get('cluster')).issues;
+  expect(detail).toMatch(/^It has crashed/);
+  expect(Math.abs(since - crashedAt)).toBeLessThan(16_000);
+});
+
+test("the journal's outage goes on when the ring drops a crashed server", async () => {
+  const { all, get, kill, wait, trouble } = await servers([...'abcd'], {});
+  kill(all[0]);
+  await wait(10);
+  expect((await trouble()).at(-1).bad).toBe(1);
+  expect((await get('journal?id=a')).entries[0].kind).toBe('instanceDropped');
 });
 
 test.each([0.1, 5])(
@@ -122,6 +142,53 @@ test('a crashed server stays replaced if its successor is rolled out before the 
   await start('f');
   await wait(5);
   expect((await verdict()).word).toBe('Healthy');
+});
+
+test.each(['before', 'after'])(
+  'a peer that started just before a leave does not hide a crash %s that leave',
+  async (order) => {
+    const { all, kill, start, stop, wait, verdict } = await servers([...'abcd']);
+    if (order === 'before') kill(all[1]);
+    await stop(all[0]);
+    if (order === 'after') kill(all[1]);
+    await wait(0.1);
+    await start('e');
+    await wait(5);
+    expect((await verdict()).headline).toBe('b is missing');
+  },
+);
+
+test('a rollout with a surge does not hide a crash, and the journal says so', async () => {
+  const { all, get, kill, start, stop, wait, verdict, trouble } = await servers([...'abcd']);
+  kill(all[0]);
+  await wait(5);
+  await start('e');
+  await stop(all[1]);
+  await wait(5);
+  expect([(await verdict()).headline, (await trouble()).at(-1).bad]).toEqual(['a is missing', 1]);
+  expect((await get('journal?id=a')).entries[0].text).toMatch(/^a is missing again/);
+});
+
+test('a node that starts after the ring has dropped a crashed server knows of the crash', async () => {
+  const { cluster, all, kill, stop, wait } = await servers([...'abcde']);
+  const crashedAt = cluster.runtime.clock.unixMs();
+  kill(all[0]);
+  await wait(4);
+  await stop(all[1]);
+  const late = [
+    cluster.add('b'),
+    cluster.add('observer', { config: { ring: { mode: 'observer' } } }),
+  ];
+  await cluster.during(late[1].start());
+  await cluster.during(late[0].start());
+  await wait(10);
+  for (const node of late) {
+    const { issues } = JSON.parse(
+      (await run(pagesOf(node, cluster), 'ring show --json')).text,
+    ).cluster;
+    expect(issues).toMatchObject([{ kind: 'missing', ids: ['a'], crashed: true }]);
+    expect(Math.abs(issues[0].since - crashedAt)).toBeLessThan(16_000);
+  }
 });
 
 test('a restart under a new name does not hide a crash', async () => {

@@ -1,5 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { downIn } from '../../src/contract/down.ts';
 import type { InstanceView } from '../../src/contract/schema/instances.ts';
 import { verdictOf } from '../../web/model/verdict.ts';
 import { ARCHITECTURES, deploy } from '../support/architectures.ts';
@@ -54,12 +55,13 @@ async function compare(cluster: ProductCluster): Promise<readonly string[]> {
   const fails = writes.state === 'fail' || queries.state === 'fail';
 
   const shown = await cluster.cli('ring show');
-  expect(shown.code).toBe(fails ? 3 : 0);
+  expect(shown.code).toBe(fails ? 3 : downIn(view.issues).length > 0 ? 5 : 0);
   expect(/^Writes: (all|\S+%) fail/m.test(shown.text)).toBe(writes.state === 'fail');
   expect(/^Queries: fail/m.test(shown.text)).toBe(queries.state === 'fail');
 
   const { tone, headline } = verdictOf(view);
   expect(tone === 'bad', headline).toBe(fails);
+  if (shown.code === 5) expect(tone, headline).not.toBe('ok');
 
   for (const [path, { parts }] of Object.entries({ writes, queries })) {
     for (const { name, state, failing } of parts) {

@@ -172,7 +172,7 @@ test('a dead worker whose keys all run elsewhere is not unknown', async () => {
   await runtime.settle(workers[0].kv.close());
   await runtime.runFor(65_000);
   expect(await command()).toEqual({
-    code: 0,
+    code: 5,
     text: expect.stringMatching(/^24 tasks on 2 workers, 1 worker dead\n/),
   });
 });
@@ -230,13 +230,14 @@ test('the forecast says "at least" while a worker is silent, and knows when none
 });
 
 test('dead workers leave the tasks degraded, also after the ring has dropped them', async () => {
-  const { runtime, ask, network, workers } = await fleet(({ ring }) =>
+  const { runtime, ask, command, network, workers } = await fleet(({ ring }) =>
     ring.runPerKey(KEYS, forever),
   );
   for (const { ip } of workers.slice(1)) network.kill(ip);
   await runtime.runFor(70_000);
-  expect(tasksVerdict(await ask())).toBe('Degraded');
+  expect([tasksVerdict(await ask()), (await command()).code]).toEqual(['Degraded', 5]);
   await runtime.runFor(400_000);
+  expect((await command()).code).toBe(5);
   const view = await ask();
   expect([tasksVerdict(view), tasksHeadline(view)]).toEqual([
     'Degraded',

@@ -53,6 +53,7 @@ const TONES: Readonly<Record<string, Tone>> = {
   conflicted: 'bad',
   instanceUnhealthy: 'bad',
   instanceDropped: 'bad',
+  instanceMissing: 'bad',
   instanceHealthy: 'ok',
   verdictFail: 'bad',
   verdictUnknown: 'warn',

@@ -12,6 +12,7 @@ const ICONS: Readonly<Record<string, IconName>> = {
   left: 'minus',
   instanceLeft: 'minus',
   instanceDropped: 'bad',
+  instanceMissing: 'bad',
   instanceSettled: 'check',
   instanceForgotten: 'cross',
   keyDeleted: 'cross',

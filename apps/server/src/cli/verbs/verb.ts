@@ -15,6 +15,8 @@ export const exitCodes = {
   keysLost: 3,
   /** The node cannot tell whether they do. */
   unknown: 4,
+  /** They work, but an instance is down or missing. */
+  degraded: 5,
 } as const;
 
 /** Where a verb writes to. */
@@ -193,7 +195,8 @@ export function verbHelp(verb: Verb): string {
     '',
     'Exit codes: 0 done, 1 refused or no answer, 2 usage error,',
     '3 writes or queries fail or would fail (ring show, plan and wait),',
-    '4 the node cannot tell (ring show and wait).',
+    '4 the node cannot tell (ring show and wait),',
+    '5 an instance is down or missing (ring show and tasks).',
     '',
   ].join('\n');
 }

@@ -10,7 +10,7 @@ export const journalEntrySchema = z
     kind: z
       .string()
       .describe(
-        'For members joined, suspected, confirmed, refuted, died, left and others; for instances instanceJoined, instanceChanged, instanceUnhealthy, instanceHealthy, instanceLeft, instanceDropped (removed while silent), instanceSettled (no longer missing), instanceForgotten; for keys keyDeleted; for writes and queries verdictFail, verdictUnknown and verdictWork.',
+        'For members joined, suspected, confirmed, refuted, died, left and others; for instances instanceJoined, instanceChanged, instanceUnhealthy, instanceHealthy, instanceLeft, instanceDropped (removed while silent), instanceSettled (no longer missing), instanceMissing (missing again), instanceForgotten; for keys keyDeleted; for writes and queries verdictFail, verdictUnknown and verdictWork.',
       ),
     id: z
       .string()

@@ -1,6 +1,7 @@
 import type { TaskReport } from '@ml/kv/wire';
 import { sleep } from '@ml/runtime';
 import { formatAddress } from '@ml/transport/internal';
+import { downIn } from '../../contract/down.ts';
 import type { TaskForecast, TasksView } from '../../contract/schema/tasks.ts';
 import { isMemberOf } from '../../member/member-name.ts';
 import { identityOf } from '../../member/shared-settings.ts';
@@ -16,7 +17,6 @@ import type { RingWatch } from '../../watch/ring-watch.ts';
 const FRESH_MS = 1000;
 /** A forecast lets the event loop run after this many lookups. */
 const TURN_BUDGET = 20_000;
-const DOWN = ['gone', 'silent', 'stuck', 'missing'];
 
 interface Answers {
   readonly reports: readonly TaskReport[];
@@ -97,9 +97,7 @@ export class TaskSurveys {
     const isIsolated =
       joinState.type === 'unknown' || (joinState.type === 'alone' && isolation !== undefined);
     const notJoined = isIsolated ? joinState.reason : undefined;
-    const down = issuesOf(snapshotOf(this.#watch, ring, ring.now(at)))
-      .filter(({ kind }) => DOWN.includes(kind))
-      .flatMap(({ ids }) => ids);
+    const down = downIn(issuesOf(snapshotOf(this.#watch, ring, ring.now(at))));
     const hasTasks = this.#withTasks.has(ring);
     return { reports, view: { at, notJoined, hasTasks, down, ...summarize(reports, instances) } };
   }

@@ -143,7 +143,7 @@ function missingFindings({
       type: 'missing',
       tone: missing.length >= members.length ? 'bad' : 'warn',
       cause: `${named(missing.map(({ id }) => id))} ${is} missing: ${it} crashed, hung or got cut off${missing.length > 1 ? ', the first' : ''} ${duration(at - first.lastSeenUnixMs)} ago`,
-      fix: `Restart or replace ${them}.${loss} If the service is meant to be smaller, dismiss ${them} on the page of ml-server attach.`,
+      fix: `Restart or replace ${them}.${loss} If the service is meant to be smaller, dismiss ${them} on the page of ml-server attach, or with --dismiss=${first.id}.`,
     },
   ];
 }
