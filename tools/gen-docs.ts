@@ -46,8 +46,10 @@ Every option of \`ml-server\` is a flag and, unless the table says otherwise, a 
 \`-config.file\` names. Flags win over the file, the file over defaults. A repeated flag of a list adds to the list
 of the file. Durations are written as in Go: \`200ms\`, \`1m30s\`. Unknown flags and keys are errors.
 
-Beside a Grafana product, writing out a default marked \`not set\` overrides an inherited value or pins a port. \`-ring.key\` and the marked
-\`-ring.*\` options that inherit nothing imply \`-ring.mode=member\`.
+Some defaults are marked \`not set\`. For those options, leaving the option out differs from writing its default value. Beside a Grafana product, an option that you leave out can take
+the product's value, and a port that you leave out can move to the next free one. If you set the option, your value always applies.
+
+Beside a product, the node is an observer by default. It becomes a member of the ring if you set \`-ring.key\`, or any other \`-ring.*\` option that is marked \`not set\` and does not take its value from the observed ring.
 
 \`/config\` on a running node shows what it runs with, and \`/config?mode=diff\` only what differs from the defaults.
 
@@ -67,15 +69,15 @@ Under prom-client's \`AggregatorRegistry\`, the values of all workers are summed
 
 ## \`@ml/cluster\`
 
-\`joinCluster({ metrics })\` registers these in your prom-client registry, those of jobs and locks when you call \`once()\` or \`locks()\`, and
-\`ml_cluster_persist_*\` with that option. It also
-registers the gossip, transport and store metrics of the next table. \`job_name\` has at most 500 values; more jobs are summed as \`(other)\`.
+\`joinCluster({ metrics })\` registers these metrics in your prom-client registry. Those of jobs and locks appear when you call \`once()\` or \`locks()\`, and
+\`ml_cluster_persist_*\` appear with the option \`persist\`. \`joinCluster()\` also
+registers the gossip, transport and store metrics in the table of \`ml-server\`. \`job_name\` has at most 500 values; more jobs are summed as \`(other)\`.
 
 ${metricTable(ofCluster.filter(({ name }) => !shared.has(name)))}
 
 ## Tasks of a ring
 
-\`runPerKey()\` registers these with the \`metrics\` of its ring or store. \`name\` is the ring's, and several calls on one ring are summed.
+\`runPerKey()\` registers these with the \`metrics\` of its ring or store. The label \`name\` is the ring's name, and several calls on one ring are summed.
 
 ${metricTable(ofTasks.entries())}
 
@@ -85,9 +87,9 @@ These are served at \`/metrics\`, beside prom-client's default \`process_*\` and
 dskit's names, types and labels. The prefix \`pyroscope_\` is \`-metrics.namespace\`; metrics that start with
 \`memberlist_\` or \`ml_\` never carry it.
 
-Some need a setting. \`pyroscope_ring_member_*\` need the default lifecycler, and \`pyroscope_member_consul_heartbeats_total\` needs
-\`-ring.lifecycler=classic\`. An observer has neither, nor \`pyroscope_lifecycler_read_only\`. The metrics of TLS, zone-aware routing and the
-propagation tracker exist only when these are on.
+Some metrics exist only with certain settings. \`pyroscope_ring_member_*\` need the default lifecycler, and \`pyroscope_member_consul_heartbeats_total\` needs
+\`-ring.lifecycler=classic\`. An observer has none of those metrics, and no \`pyroscope_lifecycler_read_only\`. The metrics of TLS, zone-aware routing and the
+propagation tracker exist only when those features are on.
 
 ${metricTable(ofServer)}
 `;

@@ -16,7 +16,7 @@ const PAGES: Readonly<Record<string, string>> = {
   'GET /memberlist':
     'Members, keys and messages. Takes `downloadKey`, or `viewKey` or `viewMsg` with a `format`: `json`, `json-pretty`, or anything else for plain text.',
   'POST /memberlist':
-    '`deleteMessages=true` clears the message history. `deleteKey=<key>` deletes a key on all members; one in use also needs `confirm=<key>`.',
+    '`deleteMessages=true` clears the message history. `deleteKey=<key>` deletes a key on all members. To delete a key that is in use, also send `confirm=<key>`.',
   'GET /ring /ring/:name /:name/ring': 'The instances of a ring. `tokens=true` lists their tokens.',
   'POST /ring /ring/:name /:name/ring':
     '`forget=<id>` removes an instance, and answers 302. `force=true` skips the [guard](verdicts.md#guards).',

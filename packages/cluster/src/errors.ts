@@ -50,7 +50,7 @@ export class QueueFullError extends MlError<'ML_CLUSTER_QUEUE_FULL'> {
   }
 }
 
-/** Too many calls wait already while a member is busy. Nothing was done. Retry later. */
+/** Too many calls are already waiting because a member is busy. Nothing was done. Retry later. */
 export class OverloadedError extends MlError<'ML_CLUSTER_OVERLOADED'> {
   constructor(id: string, waiting: number) {
     super(
@@ -76,7 +76,7 @@ export class MapValueError extends MlError<'ML_CLUSTER_MAP_VALUE'> {
 
 /**
  * A write would exceed a limit of a map, or the memory budget; the message names it. Nothing stored is lost. Nothing was
- * written, unless the write has `waitForReplicas` and it is another member that has no memory.
+ * written, unless the write has `waitForReplicas` and the member that lacks memory is another one.
  */
 export class MapLimitError extends MlError<'ML_CLUSTER_MAP_LIMIT'> {
   constructor(message: string) {

@@ -14,7 +14,7 @@ interface OpenRemedies {
   readonly grafana: string;
 }
 
-/** Strangers could join this member, and its secret or key is not the word `plaintext`. The member does not start. */
+/** The member does not start, because other machines can reach it and it has no secret, TLS or keys. The secret `plaintext` allows that. */
 export class OpenMemberError extends MlError<'ML_TRANSPORT_OPEN'> {
   constructor({ laptop, production, grafana }: OpenRemedies, options?: ErrorOptions) {
     const lines = [

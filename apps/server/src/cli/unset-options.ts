@@ -16,7 +16,7 @@ export const OF_PRODUCTS: RegExp = /^ring\.(prefix|heartbeat-timeout|partition-r
 /** What not setting an option means, by the first pattern that matches its flag. `DEFAULT` stands for its default. */
 const MEANINGS: readonly (readonly [RegExp, string | undefined])[] = [
   [/^ring\.(partition-rings|observe)$/, undefined],
-  [/^ring\.mode$/, 'DEFAULT, or beside a product observer unless a flag implies member'],
+  [/^ring\.mode$/, 'DEFAULT; beside a product it is observer, unless a flag implies member'],
   [/^ring\.key$/, "DEFAULT, or the product's main ring"],
   [/^memberlist\.join$/, "the product's, else the hosts of its URLs"],
   [/^ring\.lifecycler$/, 'DEFAULT, or classic with -ring.join-foreign'],
@@ -31,7 +31,7 @@ const MEANINGS: readonly (readonly [RegExp, string | undefined])[] = [
     /^(server\.http-listen|memberlist\.bind)-port$/,
     "DEFAULT, or in a product's observer the next free port",
   ],
-  [/^memberlist\.advertise-port$/, 'DEFAULT, and -memberlist.bind-port may move'],
+  [/^memberlist\.advertise-port$/, 'DEFAULT; setting it also pins -memberlist.bind-port'],
 ];
 
 /** Undefined: leaving the option out is the same as writing its default. */

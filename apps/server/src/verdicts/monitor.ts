@@ -41,7 +41,7 @@ const GAUGES: readonly VerdictGauge[] = [
   },
   {
     name: 'ml_ring_outage',
-    help: '1 if no instance of a ring can serve, or the ring that takes the data is empty, else 0. It rests on no assumed setting.',
+    help: '1 if no instance of a ring can serve, or the ring that takes the data is empty, else 0. Assumed settings do not affect it.',
     of: (snapshot) => availabilityOf(snapshot, snapshot.isDown).outage,
   },
   {
@@ -111,7 +111,7 @@ export function monitorVerdicts(watch: ClusterWatch, metrics: Registerer): void 
   for (const gauge of GAUGES) register(gauge, (snapshot) => !isBlind(snapshot));
   const main: VerdictGauge = {
     name: 'ml_ring_main',
-    help: "1 for the main ring: that of this node, or the one that takes the product's data. An observer that has seen no other member has no verdicts beside it.",
+    help: "1 for the main ring: that of this node, or the one that takes the product's data. An observer that has seen no other member exports this metric, but no verdict on its rings.",
     of: ({ ring }) => ring === watch.ring() || ring === watch.dataRing || undefined,
   };
   register(main, () => true);
@@ -139,12 +139,12 @@ function exportProduct(
   });
   metrics.gauge({
     name: 'ml_product_unreachable',
-    help: '1 if this node observes a product, and no member of that product answers it, else 0. An answer to /ready counts while heartbeats arrive. Other observers do not count.',
+    help: '1 if this node observes a product, and no member of that product answers it, else 0. An answer to /ready counts as long as heartbeats still arrive. Answers of other observers do not count.',
     collect: (gauge) => gauge.set(Number(lossOf(snapshots()) !== undefined)),
   });
   metrics.gauge({
     name: 'ml_product_unchecked',
-    help: '1 if a ring or component leaves the verdict on a product unknown, or does not gossip and cannot be probed, else 0.',
+    help: '1 for a ring or component that makes the verdict on a product unknown, and for a component that does not gossip and cannot be probed, else 0.',
     labels: ['name'],
     collect: (gauge) => {
       gauge.reset();

@@ -24,7 +24,7 @@ export class LagReporter implements Feature {
     members.health.watchTicks((now) => this.#logEpisodes(now));
     metrics.gauge({
       name: 'ml_cluster_member_lag_seconds',
-      help: 'Recent peak of the event-loop lag: of this member, and of each other one while it is busy.',
+      help: 'Recent peak of the event-loop lag of a member. This member always has a series, and another member has one while it is busy.',
       labels: ['member'],
       aggregator: 'max',
       signal,

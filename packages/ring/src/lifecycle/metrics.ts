@@ -23,7 +23,7 @@ export function classicMetrics(
   return {
     heartbeats: metrics.counter({
       name: 'member_consul_heartbeats_total',
-      help: 'Heartbeats that the lifecycler tried to write. The store need not be Consul.',
+      help: 'Heartbeats that the lifecycler tried to write. The name comes from dskit, and applies to any store.',
     }),
   };
 }

@@ -92,16 +92,16 @@ const ownOptions = {
   'returns-within': {
     type: 'string',
     value: '<time>',
-    help: 'Wait only so long for one that has left.',
+    help: 'How long to wait for an instance that has left.',
   },
   'max-unavailable': {
     type: 'string',
     value: '<n>',
-    help: 'Instances or zones that may be out. Default 1.',
+    help: 'Instances or zones that may be down. Default 1.',
   },
   replicas: { type: 'string', value: '<n>', help: 'How many instances the ring must have.' },
-  'only-ring': { type: 'boolean', help: 'Judge no other ring of the product.' },
-  force: { type: 'boolean', help: 'Even if the instance may be alive or the key is in use.' },
+  'only-ring': { type: 'boolean', help: 'Ignore the other rings of the product.' },
+  force: { type: 'boolean', help: 'Act even if the instance may be alive or the key is used.' },
   ephemeral: { type: 'boolean', help: 'Use the values that end by themselves.' },
   ttl: {
     type: 'string',

@@ -20,7 +20,7 @@ const WORD = 2 ** 32;
 
 /**
  * Last write wins. All members break ties alike: a delete wins, then the larger
- * JSON text. The TTL comes last, because their copy of an item has none.
+ * JSON text, then the longer TTL, which is all that a `touch` changes.
  */
 export function supersedes(theirs: Item, ours: Item): boolean {
   if (theirs.stamp !== ours.stamp) return theirs.stamp > ours.stamp;

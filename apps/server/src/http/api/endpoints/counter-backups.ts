@@ -34,7 +34,7 @@ const read = endpoint({
 const restore = endpoint({
   method: 'POST',
   path: '/counter-backups',
-  summary: 'Sets counters to the totals of a backup. A retry changes nothing more',
+  summary: 'Sets counters to the totals of a backup. It is safe to retry',
   query: writeQuery,
   body: counterBackupsSchema,
   hasRawBody: true,

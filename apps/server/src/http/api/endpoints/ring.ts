@@ -55,7 +55,7 @@ const members = endpoint({
 const joined = endpoint({
   method: 'GET',
   path: '/joined',
-  summary: 'Status 200 once values and owners can be asked for, whatever the health check says',
+  summary: 'Status 200 once the node serves values and owners, even if the health check fails',
   query: z.object({}),
   answer: joinedSchema,
   run: ({ watch: { kv } }) => {
@@ -114,7 +114,7 @@ const tokens = endpoint({
 const owners = endpoint({
   method: 'GET',
   path: '/owners',
-  summary: 'Who holds a key, in which order, and why others do not',
+  summary: 'The replicas of a key in their order, and why other instances were skipped',
   query: z.object({
     ring,
     key: z.string(),
