@@ -11,7 +11,7 @@ export ML_BENCH_QUICK=1
 # Each main.ts and each file without exports, apart from the child processes that those start.
 list() {
   local file
-  git ls-files --cached --others --exclude-standard {bench,'*/bench'}/'*'.{ts,js,mjs} ':!*/workers/*' ':!*program.ts' ':!bench/prepare.ts' |
+  git ls-files --cached --others --exclude-standard 'bench/*'.{ts,js,mjs} ':!*/workers/*' ':!*program.ts' ':!bench/prepare.ts' |
     while read -r file; do
       if [[ $file == */main.ts ]] || ! grep -q '^export ' "$file"; then echo "$file"; fi
     done
@@ -28,8 +28,8 @@ fi
 
 pages=$(git diff bench/results && ls -R bench/results)
 case $1 in
-  apps/server/bench/api.ts) tools/isolated.sh npm --prefix apps/server run bench ;;
-  bench/advise/main.ts | apps/server/bench/probes.ts) tools/isolated.sh tsx --conditions=@ml/source "$1" ;;
+  bench/api/main.ts) tools/isolated.sh npm --prefix bench run api ;;
+  bench/advise/main.ts | bench/api/probes.ts) tools/isolated.sh tsx --conditions=@ml/source "$1" ;;
   bench/crashes/main.ts) unshare --net tsx "$1" ;;
   # Its node has its own namespaces.
   bench/kubernetes/main.ts) tsx "$1" ;;

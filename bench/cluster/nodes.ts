@@ -3,7 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { KvClient } from '@ml/kv';
 import { ringCodec } from '@ml/ring';
 import { InstanceDesc, RingDesc, Tokens } from '@ml/ring/model';
-import { type BenchMember, startMember } from '../../apps/server/bench/start-member.ts';
+import { type BenchMember, startMember } from './start-member.ts';
 import { tokensOf } from './tokens.ts';
 
 const RING_KEY = 'ring';

@@ -1,5 +1,5 @@
 /**
- * What it costs an observer to ask `/ready` of 300 pods: `npx tsx --conditions=@ml/source apps/server/bench/probes.ts`.
+ * What it costs an observer to ask `/ready` of 300 pods: `npx tsx --conditions=@ml/source bench/api/probes.ts`.
  * The pods are HTTP servers on loopback addresses, in a child process. Writes bench/results/probes.md.
  */
 import { fork } from 'node:child_process';
@@ -7,11 +7,11 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { nodeRuntime } from '@ml/runtime/node';
-import { sized } from '../../../bench/lib/quick.ts';
-import { writeFigures } from '../../../bench/lib/report.ts';
-import { nodeAskReady } from '../src/http/node-ask-ready.ts';
-import { MemberProbes } from '../src/watch/member-probes.ts';
-import type { Member } from '../src/watch/member-snapshots.ts';
+import { nodeAskReady } from '../../apps/server/src/http/node-ask-ready.ts';
+import { MemberProbes } from '../../apps/server/src/watch/member-probes.ts';
+import type { Member } from '../../apps/server/src/watch/member-snapshots.ts';
+import { sized } from '../lib/quick.ts';
+import { writeFigures } from '../lib/report.ts';
 
 const PODS = sized(300, 3);
 /** A process that has just started is still compiling. */
@@ -71,7 +71,7 @@ async function measure(): Promise<void> {
     'probes',
     {
       title: "The observer's readiness probes",
-      command: 'npx tsx --conditions=@ml/source apps/server/bench/probes.ts',
+      command: 'npx tsx --conditions=@ml/source bench/api/probes.ts',
       notes: [
         `A process that only probes asks ${PODS} pods over HTTP on loopback for ${WINDOW_S} s, after ${WARM_S} s of warm-up.`,
         'The CPU time includes garbage collection and the kernel. Gossip and verdicts are not counted.',

@@ -3,11 +3,11 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
-import { etcdBinary } from '../../../bench/lib/etcd.ts';
-import { sized } from '../../../bench/lib/quick.ts';
-import { verdict } from '../../../bench/lib/verdict.ts';
-import { freePort } from '../../../interop/harness/ports.ts';
-import { cpuMs, rssMiB } from '../../../interop/harness/process-usage.ts';
+import { freePort } from '../../interop/harness/ports.ts';
+import { cpuMs, rssMiB } from '../../interop/harness/process-usage.ts';
+import { etcdBinary } from '../lib/etcd.ts';
+import { sized } from '../lib/quick.ts';
+import { verdict } from '../lib/verdict.ts';
 import { type Call, sendFrom } from './load.ts';
 
 const VALUES = sized(10_000, 100);
@@ -66,7 +66,7 @@ const ourCalls = (isDurable: boolean): Omit<Side, 'port' | 'server'> => ({
 async function ours(folder: string, isDurable: boolean): Promise<Side> {
   const port = await freePort();
   const node = await started(port, '/api/v1/kv', process.execPath, [
-    'bin/ml-server.js',
+    '../apps/server/bin/ml-server.js',
     '-server.http-listen-address=127.0.0.1',
     `-server.http-listen-port=${port}`,
     '-memberlist.bind-addr=127.0.0.1',

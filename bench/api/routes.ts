@@ -1,8 +1,8 @@
 import type { FastifyInstance } from 'fastify';
-import { sized } from '../../../bench/lib/quick.ts';
-import { verdict } from '../../../bench/lib/verdict.ts';
-import { host, pagesOf } from '../test/support/pages.ts';
-import { run } from '../test/support/run-verb.ts';
+import { host, pagesOf } from '../../apps/server/test/support/pages.ts';
+import { run } from '../../apps/server/test/support/run-verb.ts';
+import { sized } from '../lib/quick.ts';
+import { verdict } from '../lib/verdict.ts';
 import { cpuMs, observer } from './observer.ts';
 
 const SIZES = sized([100, 1000], [3, 6]);

@@ -2,7 +2,7 @@ import type { KvClient } from '@ml/kv';
 import { ringCodec } from '@ml/ring';
 import { InstanceDesc, RingDesc, Tokens } from '@ml/ring/model';
 import { seededRandom } from '@ml/runtime';
-import { SimCluster, type SimMember } from '../test/support/cluster.ts';
+import { SimCluster, type SimMember } from '../../apps/server/test/support/cluster.ts';
 
 export const KEY = 'collectors/ml-ring';
 

@@ -5,9 +5,9 @@ import { promRegisterer } from '@ml/metrics/prom';
 import { nodeRuntime } from '@ml/runtime/node';
 import { createTcpTransport } from '@ml/transport/node';
 import { Registry } from 'prom-client';
-import { tcpTransportOptions } from '../src/config/flags/cluster.ts';
-import { serverSection } from '../src/config/server-config.ts';
-import { ServerMember } from '../src/member/member.ts';
+import { tcpTransportOptions } from '../../apps/server/src/config/flags/cluster.ts';
+import { serverSection } from '../../apps/server/src/config/server-config.ts';
+import { ServerMember } from '../../apps/server/src/member/member.ts';
 
 export interface BenchMember {
   readonly kv: MemberlistKv;

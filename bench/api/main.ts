@@ -1,5 +1,5 @@
 /**
- * What the API costs: `pnpm --filter @ml/server bench` after a build. It needs micromamba, for etcd.
+ * What the API costs: `npm --prefix bench run api` after a build. It needs micromamba, for etcd.
  * Everything is counted in CPU time of the serving process, so that other work on the machine counts little.
  * Writes bench/results/api.md.
  */
@@ -7,10 +7,10 @@ import { type ChildProcess, fork } from 'node:child_process';
 import type { AddressInfo } from 'node:net';
 import { availableParallelism, cpus } from 'node:os';
 import { type FastifyInstance, fastify } from 'fastify';
-import { missTarget, writePage } from '../../../bench/lib/outcome.ts';
-import { sized } from '../../../bench/lib/quick.ts';
-import { type StatedLimit, verdict } from '../../../bench/lib/verdict.ts';
-import { pagesOf } from '../test/support/pages.ts';
+import { pagesOf } from '../../apps/server/test/support/pages.ts';
+import { missTarget, writePage } from '../lib/outcome.ts';
+import { sized } from '../lib/quick.ts';
+import { type StatedLimit, verdict } from '../lib/verdict.ts';
 import { type Call, sendFrom, sendLoads } from './load.ts';
 import { cpuMs, KEY, observer } from './observer.ts';
 import { routesTable } from './routes.ts';
@@ -141,7 +141,7 @@ async function main(): Promise<void> {
     '# What the API of ml-server costs',
     '',
     `- Node ${process.version} on ${availableParallelism()} × ${cpus()[0]?.model.trim()}`,
-    '- `pnpm --filter @ml/server bench`',
+    '- `npm --prefix bench run api`',
     '',
     'Counted in CPU time of the serving process, all in one run. Requests come from another process over loopback, in',
     `turns of ${requestsARound}; the cheapest of ${rounds} counts. Heartbeats come by gossip in virtual time; what their sender spends is counted, too.`,
@@ -158,7 +158,7 @@ async function main(): Promise<void> {
     routes,
     '',
   ].join('\n');
-  writePage('../../bench/results/api.md', text);
+  writePage('results/api.md', text);
   if (rows.some(({ holds }) => !holds) || (values + routes).includes(verdict(false))) missTarget();
 }
 
