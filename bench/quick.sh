@@ -30,7 +30,6 @@ pages=$(git diff bench/results && ls -R bench/results)
 case $1 in
   bench/api/main.ts) tools/isolated.sh npm --prefix bench run api ;;
   bench/advise/main.ts | bench/api/probes.ts) tools/isolated.sh tsx --conditions=@ml/source "$1" ;;
-  bench/crashes/main.ts) unshare --net tsx "$1" ;;
   # Its node has its own namespaces.
   bench/kubernetes/main.ts) tsx "$1" ;;
   *) tools/isolated.sh tsx "$1" ;;

@@ -1,10 +1,6 @@
-// Runs 5 members of dskit and 5 of ours through faults for half an hour, and writes bench/results/soak.md. Needs Linux, root and Go.
-//   pnpm soak [--minutes 30] [--seed 1]
-import { writeFile } from 'node:fs/promises';
-import { join } from 'node:path';
+// Runs 5 members of dskit and 5 of ours through faults for half an hour, and prints a report. Needs Linux, root and Go.
+//   npx tsx --conditions=@ml/source interop/stress/chaos/soak.ts [--minutes 30] [--seed 1]
 import { parseArgs } from 'node:util';
-import { withMeasuredVersion } from '../../../apps/sim/src/node-measured-version.ts';
-import { REPOSITORY_DIR } from '../../harness/paths.ts';
 import { buildMemberProgram } from './members.ts';
 import { type ChaosResult, runChaos } from './run.ts';
 
@@ -27,10 +23,7 @@ const result = await runChaos({
   faultMs: [5000, 60_000],
 });
 const failures = failuresOf(result);
-const report = reportOf(result);
-console.log(report);
-if (minutes >= 30)
-  await writeFile(join(REPOSITORY_DIR, 'bench/results/soak.md'), withMeasuredVersion(report));
+console.log(reportOf(result));
 process.exit(failures.length === 0 ? 0 : 1);
 
 function failuresOf({ lost, wrongDeaths, agreedAfterMs, memory }: ChaosResult): readonly string[] {
@@ -74,7 +67,7 @@ function reportOf(done: ChaosResult): string {
     ...(failures.length > 0
       ? ['Not as wanted:', '', ...failures.map((line) => `- ${line}`), '']
       : []),
-    '`pnpm soak` repeats this. `interop/stress/chaos.interop.ts` is a minute of it.',
+    '`interop/stress/chaos.interop.ts` is a minute of this run.',
     '',
   ];
   return lines.join('\n');
