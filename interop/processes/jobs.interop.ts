@@ -6,7 +6,7 @@ beforeAll(async () => {
   await goBinary('faultnet');
 }, BUILD_LIMIT_MS);
 
-// `pnpm soak:jobs` does five long rounds of this.
+// jobs/soak.ts does five long rounds of this.
 test('jobs run once while processes come, leave, crash, stand still, are cut off and rejected', async () => {
   const phases = await runPhases({ seed: 1, phaseMs: 6000, faultMs: 8000 });
   for (const { name, missed, twice, unfinished } of phases) {

@@ -20,7 +20,7 @@ const SERVICE_MS = 20_000;
 /** The programs that need a listed step: the error that they get, and the edit. */
 const BREAKS: Record<string, { error: string; edit: [from: string, to: string] }> = {};
 
-/** Imports a package from npm that no workspace has. `release:try` installs that, and runs today's copy. */
+/** Imports a package from npm that no workspace has. tools/try-packages.ts installs that, and runs today's copy. */
 const NEEDS_NPM = 'docs/guides/assemble.md:169';
 
 const release = await builtRelease(PREVIOUS_RELEASE);
