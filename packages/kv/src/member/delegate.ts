@@ -154,8 +154,8 @@ export class KvDelegate implements Delegate, Disposable {
   localState(isJoin: boolean): Uint8Array {
     if (this.#closed) return new Uint8Array(0);
     this.#queue.mergeNow();
-    const handsOver = isJoin && this.#member.observer === undefined;
-    return this.#member.store.fullState(handsOver ? this.#opaque?.pairs() : []);
+    const passesOn = isJoin && this.#member.observer === undefined;
+    return this.#member.store.fullState(passesOn ? this.#opaque?.pairs() : []);
   }
 
   async reconcile(
@@ -354,9 +354,9 @@ export class KvDelegate implements Delegate, Disposable {
   #logUnknown(codec: string, fields: object, refusal: string): void {
     if (this.#loggedCodecs.has(codec) || this.#loggedCodecs.size >= MAX_LOGGED_CODECS) return;
     this.#loggedCodecs.add(codec);
-    const handedOver = 'values of an unknown codec are not merged, only handed to joining members';
+    const passedOn = 'values of an unknown codec are not merged, only handed to joining members';
     const level = codec === RING_CODEC_ID ? 'info' : 'warn';
-    this.#options.runtime.log[level](fields, this.#opaque === undefined ? refusal : handedOver);
+    this.#options.runtime.log[level](fields, this.#opaque === undefined ? refusal : passedOn);
   }
 }
 

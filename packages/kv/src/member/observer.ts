@@ -124,12 +124,12 @@ export class Observer implements Disposable {
       this.#proxying = undefined;
     });
     const { states } = await this.#proxying;
-    const handsOverUnknown =
+    const passesOnUnknown =
       isJoin && this.#options.handOverUnknownCodecs && !refusal?.hasMetProgram;
     const pairs = [...new Map(states.flatMap((state) => [...state])).values()];
     return joinPairs(
       pairs
-        .filter(({ pair }) => store.codecs.has(pair.codec) || handsOverUnknown)
+        .filter(({ pair }) => store.codecs.has(pair.codec) || passesOnUnknown)
         .filter(({ pair }) => !(refusal && isPrivateCodec(pair.codec)))
         .map(({ bytes }) => bytes),
     );
