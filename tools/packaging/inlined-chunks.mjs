@@ -1,8 +1,8 @@
+// The rolldown configuration of @ml/config.
 import { cpSync } from 'node:fs';
-import chunks from '../../tools/packaging/chunks.mjs';
+import chunks from './chunks.mjs';
 
-// Programs of the first release reach this package through the dependencies of the others, so every library installs it.
-// The parts of zod and yaml that it uses are a twentieth of those packages, and are inlined.
+// The parts of zod and yaml that @ml/config uses are a twentieth of those packages, and are inlined.
 const INLINED = ['zod', 'yaml'];
 
 function copyLicenses() {
@@ -10,7 +10,6 @@ function copyLicenses() {
     cpSync(`node_modules/${name}/LICENSE`, `dist/third-party/${name}.txt`);
 }
 
-// biome-ignore lint/style/noDefaultExport: rolldown reads the default export
 export default {
   ...chunks,
   // yaml's build for Node is CommonJS, which cannot be tree-shaken.
