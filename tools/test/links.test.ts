@@ -1,17 +1,17 @@
-/** The site's build finds links to missing pages. This also finds missing headings, and covers messages, alerts and manifests. */
+/** Each page, heading, file, script and flag that the manual, a message, an alert or a manifest names exists. */
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import { expect, test } from 'vitest';
 import { ROOT } from '../packaging/workspace.ts';
 
 /** Folders that a build or an installation writes, and the generated API reports. */
-const SKIPPED = /^(\..*|node_modules|dist|bundle|packs|api|scenarios)$/;
+const SKIPPED = /\/(\.[^/]*|node_modules|dist|cjs|bundle|packs|scenarios)$|^packages\/[^/]+\/api$/;
 
 function filesIn(folder: string): readonly string[] {
   return readdirSync(join(ROOT, folder), { withFileTypes: true }).flatMap((entry) => {
     const path = posix.join(folder, entry.name);
     if (!entry.isDirectory()) return [path];
-    return SKIPPED.test(entry.name) ? [] : filesIn(path);
+    return SKIPPED.test(path) ? [] : filesIn(path);
   });
 }
 
@@ -68,4 +68,74 @@ test('each page that the source, an alert or a manifest names exists, with its h
 
 test.for(['docs/tea.md', 'docs/concepts.md#tea', 'packages/ring#tea'])('%s is dead', (link) => {
   expect(leadsToText(link)).toBe(false);
+});
+
+const ALL_FILES = [...FILES, ...['.ci', 'bench', 'interop', 'tools'].flatMap(filesIn)];
+/** The changelogs and the upgrade notes name what is gone. */
+const PAGES = ['README.md', 'CONTRIBUTING.md', 'SECURITY.md', ...ALL_FILES].filter(
+  (path) => path.endsWith('.md') && !/CHANGELOG|upgrading/.test(path),
+);
+const SCRIPTS = new Set([
+  ...['package.json', ...ALL_FILES.filter((path) => path.endsWith('/package.json'))].flatMap(
+    (path) => Object.keys(JSON.parse(read(path)).scripts ?? {}),
+  ),
+  // Commands of pnpm, and programs that it runs.
+  ...['add', 'changeset', 'exec', 'install', 'run'],
+]);
+/** The server's tests also have the flags of the products, and those of @ml/config have the flags of its examples. */
+const FLAG_SOURCES = ALL_FILES.filter((path) =>
+  /^(apps\/\w+\/src|(apps\/server|packages\/config)\/test)\/|^docs\/reference\/(configuration|commands)\.md$/.test(
+    path,
+  ),
+)
+  .map(read)
+  .join('\n');
+
+/** The files, scripts and flags in a piece of code within a sentence that do not exist. */
+function missingIn(code: string): readonly string[] {
+  const all = (pattern: RegExp) => Array.from(code.matchAll(pattern), ([, name = '']) => name);
+  const isFile = (path: string) =>
+    ALL_FILES.some(
+      (file) =>
+        `/${file}`.endsWith(`/${path}`) || `/${file.replace('/src/', '/')}`.endsWith(`/${path}`),
+    );
+  const ownFlags = /^(npx )?ml-(sim|server) /.test(code) ? all(/ (--[a-z][\w-]*)/g) : [];
+  return [
+    ...all(/(?:^| )([.\w][\w.-]*(?:\/[\w.-]+)+\.(?:tsx?|sh|md|go|proto))(?= |$)/g).filter(
+      (path) => !isFile(path),
+    ),
+    ...all(/\b(?:pnpm(?: run)?|npm run) ([a-z][\w:-]*)/g).filter((name) => !SCRIPTS.has(name)),
+    ...[...all(/(?:^| )-([a-z][\w-]*(?:\.[\w-]+)+)(?=[= ]|$)/g), ...ownFlags].filter(
+      (flag) => !new RegExp(`${flag}(?![\\w-])`).test(FLAG_SOURCES),
+    ),
+  ];
+}
+
+test('each file, script and flag that a page names exists', () => {
+  const missing = PAGES.flatMap((page) =>
+    Array.from(proseOf(page).matchAll(/`([^`\n]+)`/g), ([, code = '']) =>
+      missingIn(code).map((name) => `${page}: ${name}`),
+    ).flat(),
+  );
+  expect(PAGES).toContain('bench/README.md');
+  expect(missing).toEqual([]);
+});
+
+test('each link to a file finds it', () => {
+  const dead = PAGES.flatMap((page) =>
+    Array.from(proseOf(page).matchAll(/\]\(([\w./-]+)[#)]/g), ([, path = '']) =>
+      posix.join(posix.dirname(page), path),
+    ).filter((path) => !leadsToText(path)),
+  );
+  expect(dead).toEqual([]);
+});
+
+test.for([
+  'packages/kv/src/config.ts',
+  'pnpm test:tea',
+  'npm run tea',
+  '-memberlist.gossip-tea=1',
+  'ml-sim run --tea',
+])('`%s` is missing', (code) => {
+  expect(missingIn(code)).toHaveLength(1);
 });
