@@ -7,7 +7,7 @@ import type { HandoverError } from '../errors.ts';
 import type { KvStore } from '../store/store.ts';
 import { VALUES_KEY } from '../values/codec.ts';
 import type { MemberValues } from '../values/member-values.ts';
-import { drain } from './drain.ts';
+import { finalPush } from './final-push.ts';
 import type { AllKvOptions } from './options.ts';
 
 /** How often a leaving member checks whether its changes are sent. */
@@ -28,7 +28,7 @@ interface LeavingParts {
   readonly mayBePartitioned: () => boolean;
 }
 
-/** Gossips the last changes and the leave, and drains the store. Returns what no peer confirmed. Never rejects. */
+/** Gossips the last changes and the leave, and pushes the store to peers. Returns what no peer confirmed. Never rejects. */
 export async function leaveCluster(
   parts: LeavingParts,
   options: AllKvOptions,
@@ -51,7 +51,7 @@ export async function leaveCluster(
     memberlist.leave().catch((_closed) => {});
     memberlist.wakeGossip({ toAll: true });
   }
-  const err = await drain(
+  const err = await finalPush(
     { memberlist, store, runtime, signal: closed },
     capped(flushTimeoutMs, 1),
   );

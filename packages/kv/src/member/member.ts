@@ -159,7 +159,7 @@ export class KvMember implements StorePort {
   }
 
   ungatedClient<T extends Mergeable<T>>(codec: Codec<T>): KvClient<T> {
-    // An instance that outlasts the leave must still be able to remove its entry. Draining the store carries that write.
+    // An instance that outlasts the leave must still be able to remove its entry. The final push carries that write.
     return this.#client(codec, this.lifecycle, codec.heartbeats ? undefined : this.#checkWritable);
   }
 

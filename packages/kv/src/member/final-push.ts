@@ -24,11 +24,11 @@ const MAX_WAIT_MS = 2000;
 /** If one peer lacks this many items, gossip has lost a burst, and further peers get our state too. */
 const BURST_ITEMS = 256;
 const BURST_PEERS = 5;
-const WHAT = 'draining the store';
+const WHAT = 'the final push of the store';
 
 type Snapshot = ReturnType<KvStore['shared']>;
 
-interface DrainParts {
+interface FinalPushParts {
   readonly memberlist: Memberlist;
   readonly store: KvStore;
   readonly runtime: Runtime;
@@ -42,8 +42,8 @@ interface DrainParts {
  * Call it after the leave is announced, and it counts only peers that have not announced theirs. Otherwise two members that
  * leave together could confirm each other's writes. For the same reason it covers the writes of others too. K-66
  */
-export async function drain(
-  parts: DrainParts,
+export async function finalPush(
+  parts: FinalPushParts,
   limitMs: number,
 ): Promise<HandoverError | undefined> {
   using limit = timeoutSignal(parts.runtime, { limitMs, what: WHAT, signal: parts.signal });
@@ -59,7 +59,7 @@ export async function drain(
   let entries = shared();
   store.outbox.takeLateKeys();
   for (let pass = 0; pass < MAX_PASSES && entries.length > 0; pass++) {
-    const error = await new Drain({ ...parts, signal: limit.signal }, entries).run();
+    const error = await new FinalPush({ ...parts, signal: limit.signal }, entries).run();
     if (error !== undefined) return error;
     const late = store.outbox.takeLateKeys();
     entries = shared().filter(([key]) => late.has(key));
@@ -73,8 +73,8 @@ function others(memberlist: Memberlist): readonly Member[] {
   return memberlist.members().filter(({ name }) => name !== memberlist.self.name);
 }
 
-class Drain {
-  readonly #parts: DrainParts;
+class FinalPush {
+  readonly #parts: FinalPushParts;
   readonly #unconfirmed: Unconfirmed;
   /** In the order in which they are asked. All but the last may be down, be observers or lack a codec. */
   readonly #members: readonly Member[];
@@ -84,7 +84,7 @@ class Drain {
   #maxRounds = MAX_IDLE_ROUNDS;
   #problem = 'no other member is left';
 
-  constructor(parts: DrainParts, entries: Snapshot) {
+  constructor(parts: FinalPushParts, entries: Snapshot) {
     const { store, memberlist, runtime } = parts;
     this.#parts = parts;
     this.#unconfirmed = new Unconfirmed(entries, store.codecs);
