@@ -2,12 +2,15 @@ import type { Clock } from '@ml/runtime';
 import { BoundedMap } from '@ml/runtime/internal';
 import type { Resolver } from './resolver.ts';
 
-/** Two for each host name. */
+/** The cache holds two entries for each host name, one for each address family. */
 const MAX_FAMILIES = 20_000;
 
 const familyOf = (ip: string): number => (ip.includes(':') ? 6 : 4);
 
-/** The last IPv4 and IPv6 addresses of the host names of one watch, for when only one of the two queries fails. */
+/**
+ * Remembers the last IPv4 and IPv6 addresses of the host names of one `watch()`. They are used when the query for one
+ * address family fails and the other query succeeds.
+ */
 export class Families {
   readonly #last = new BoundedMap<string, { ips: readonly string[]; at: number }>(MAX_FAMILIES);
   readonly #clock: Clock;
@@ -18,7 +21,10 @@ export class Families {
     this.#keepMs = keepMs;
   }
 
-  /** A resolver that adds the kept addresses. `onFailure` hears only of a family that had some, as many servers fail each AAAA query. */
+  /**
+   * Wraps `resolver` so that it adds the remembered addresses of a family whose query failed. `onFailure` is called
+   * only if that family had addresses before, because many servers fail every AAAA query.
+   */
   around(resolver: Resolver, onFailure: (error: unknown) => void): Resolver {
     return {
       hasSearchList: resolver.hasSearchList === true,

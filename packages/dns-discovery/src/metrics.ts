@@ -7,7 +7,10 @@ export interface DnsMetrics {
   readonly failures: Counter;
 }
 
-/** Registers the metrics. `results` sets the gauge at each scrape until the signal aborts, which removes its series. */
+/**
+ * Registers the metrics. `results` sets the gauge at each scrape until the signal aborts. The abort also removes the
+ * gauge's series.
+ */
 export function registerDnsMetrics(
   registerer: Registerer,
   results: (gauge: Gauge<'addr'>) => void,

@@ -15,13 +15,16 @@ interface Machine {
   readonly nsswitchConf: string | undefined;
 }
 
-/** Whether the C library may know more about a name than the hosts file and the name servers do. Go chooses alike. D-31 */
+/**
+ * Whether the C library may know more about a name than the hosts file and the name servers do. Go chooses its resolver
+ * in the same way. D-31
+ */
 export function needsLibc(host: string, machine: Machine): boolean {
   const { platform, hostname, env, resolvConf, nsswitchConf = '' } = machine;
   if (platform !== 'linux' || resolvConf === undefined) return true;
   if (LIBC_SETTINGS.test(resolvConf) || LIBC_VARIABLES.some((name) => env[name])) return true;
   const name = host.toLowerCase().replace(/\.$/, '');
-  // It reads `127.1` as an IP.
+  // The C library reads a short form such as `127.1` as an IP.
   if (/^[\d.]*$/.test(name)) return true;
   const [, modules = 'files dns'] = /^\s*hosts\s*:([^#\n]*)/m.exec(nsswitchConf) ?? [];
   const isLocal = /^_|^[^.]+\.local$|\blocalhost\b/.test(name) || name === hostname.toLowerCase();

@@ -3,12 +3,15 @@ import { errorMessage } from '@ml/runtime';
 import { errorCode, untilAborted } from '@ml/runtime/internal';
 import { queryError } from './node-queries.ts';
 
-/** The lookups of this process that wait or run, oldest first. Callers share the one for a name, which bounds the queue. */
+/**
+ * The waiting and running lookups of this process, oldest first. Callers that ask for the same name share one lookup,
+ * which bounds the queue.
+ */
 const queue = new Map<string, Promise<readonly string[]>>();
 
 /**
- * Asks the C library, one name at a time. libuv runs only two such calls at once and cannot cancel them, so a second silent
- * name would block the lookups of the program. D-31 @throws {DnsQueryError}
+ * Asks the C library, one name at a time. libuv runs only two such calls at once and cannot cancel them, so two names
+ * that get no answer would block all other lookups of the program. D-31 @throws {DnsQueryError}
  */
 export function getaddrinfo(
   host: string,

@@ -12,11 +12,11 @@ export interface SrvRecord {
  */
 export interface Resolver {
   /**
-   * Whether it appends search domains to names that do not end in a dot. SRV targets are fully qualified, so they then get
-   * that dot. Default false.
+   * Whether the resolver appends search domains to names that do not end in a dot. SRV targets are fully qualified, so
+   * a dot is appended to them if this is true. Default false.
    */
   readonly hasSearchList?: boolean;
-  /** The IPv4 and IPv6 addresses of a host name. Those of an IP are itself. */
+  /** The IPv4 and IPv6 addresses of a host name. For an IP, the result is that IP. */
   lookupAddresses(
     host: string,
     options: {

@@ -17,7 +17,10 @@ export function orderSrv(records: readonly SrvRecord[], random: Random): SrvReco
     .flatMap((priority) => orderByWeight(byPriority.get(priority) ?? [], random));
 }
 
-/** Records of weight 0 are at the front, where a drawn 0 selects them, so that they come early sometimes. */
+/**
+ * As in RFC 2782, records of weight 0 are put first, where drawing the number 0 selects them. That gives them a small
+ * chance to come early.
+ */
 function orderByWeight(group: readonly SrvRecord[], random: Random): SrvRecord[] {
   const left = random.shuffle(group).sort((a, b) => Math.min(a.weight, 1) - Math.min(b.weight, 1));
   const ordered: SrvRecord[] = [];

@@ -7,7 +7,7 @@ export interface CatalogEntry {
   readonly type: 'counter' | 'gauge' | 'histogram';
   readonly labels: readonly string[];
   readonly help: string;
-  /** Of a gauge that names one. */
+  /** Set only for a gauge that was registered with an aggregator. */
   readonly aggregator?: Aggregator;
 }
 

@@ -12,11 +12,12 @@ interface Sample {
 }
 
 /**
- * One metric in the form that a prom-client registry scrapes. Not prom-client's own classes: their label names are fixed
- * before a second cluster arrives, and importing them would make every bundler look for an optional dependency.
+ * One metric in the form that a prom-client registry scrapes. prom-client's own metric classes are not used: their
+ * label names are fixed before a second cluster arrives, and importing them would make every bundler look for an
+ * optional dependency.
  */
 export class Collector {
-  /** An OpenMetrics registry removes the suffix `_total` from it. */
+  /** An OpenMetrics registry changes this field: it removes the suffix `_total`. */
   name: string;
   readonly help: string;
   readonly type: Registration['type'];
@@ -57,7 +58,10 @@ export class Collector {
     return { help, name, type, values, aggregator };
   }
 
-  /** For prom-client's `resetMetrics()`. A gauge shows a state, which that does not change, and may never be set again. */
+  /**
+   * Called by prom-client's `resetMetrics()`. Gauges are not reset: a gauge shows a state that the reset does not
+   * change, and the gauge may never be set again.
+   */
   reset(): void {
     if (this.type === 'gauge') return;
     for (const table of [...this.#byCluster.values()].flat()) table.reset();

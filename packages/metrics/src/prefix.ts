@@ -16,10 +16,10 @@ import { numberFor } from './same-spec.ts';
 import { startTimer, type Timed } from './timer.ts';
 
 /**
- * A registerer that prepends `prefix` to metric names, and adds labels with constant values. Registerers share
- * their metrics, as in `ring_members{name="a"}` and `ring_members{name="b"}`, also with one that adds no label. `reset` of a gauge
- * deletes only the series that were made through this registerer. If a metric has a label of its own with the name of a
- * constant one, its own gets the prefix `exported_`, as in Prometheus.
+ * A registerer that prepends `prefix` to metric names, and adds labels with constant values. Registerers share their
+ * metrics, as in `ring_members{name="a"}` and `ring_members{name="b"}`, even with a registerer that adds no label.
+ * `reset` of a gauge deletes only the series that were made through this registerer. If one of a metric's own labels
+ * has the name of a constant label, the metric's label gets the prefix `exported_`, as in Prometheus.
  */
 export function withMetricPrefix(
   metrics: Registerer | PromRegistry,
@@ -58,7 +58,7 @@ export function withMetricPrefix(
 }
 
 type ConstLabels = Readonly<Record<string, string>>;
-/** Gives all labels of a series, from the values of the metric's own. */
+/** Returns all labels of a series: the constant labels, plus the given values of the metric's own labels. */
 type Labeller = (values?: Labels<string>) => Labels<string>;
 
 function freeName(label: string, fixed: ConstLabels): string {
@@ -128,7 +128,10 @@ function withDec(inner: Gauge<string>): FullGauge<string> & Timed {
   };
 }
 
-/** `series` has what was made through this registerer, so that `reset` does not touch the series of others. */
+/**
+ * `series` records the series that were created through this registerer, so that `reset` leaves those of other
+ * registerers alone.
+ */
 function wrapGauge<L extends string>(
   inner: Gauge<string>,
   labelled: Labeller,

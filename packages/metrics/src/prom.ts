@@ -22,6 +22,6 @@ export async function exposition(registry: {
  * registered with prom-client directly.
  */
 export function promRegisterer(registry: PromRegistry): FullRegisterer {
-  // For a registry, the result is always this package's own.
+  // The cast is safe: given a registry, `registererOf()` always returns one of this package's registerers.
   return registererOf(registry) as FullRegisterer;
 }

@@ -44,8 +44,9 @@ export type Aggregator = 'sum' | 'max' | 'min' | 'average' | 'first' | 'omit';
 /** A gauge can also be set at the moment of a scrape. */
 export interface GaugeSpec<L extends string> extends MetricSpec<L> {
   /**
-   * `sum` suits what each process has of its own, such as connections. For what all processes report alike, such as the
-   * number of members or a timestamp, use `max` or `min`, whichever alerts need. Default `sum`, as for counters and histograms.
+   * `sum` suits values that each process counts separately, such as its connections. For values that all processes
+   * report alike, such as the number of members or a timestamp, use `max` or `min`, whichever alerts need. Default
+   * `sum`, as for counters and histograms.
    */
   readonly aggregator?: Aggregator | undefined;
   /** Called at each scrape to set the gauge. If it throws or rejects, the scrape fails. */
@@ -78,12 +79,18 @@ export interface FullGauge<L extends string = never> extends Gauge<L> {
 
 /** A histogram of this package's registerers. */
 export interface FullHistogram<L extends string = never> extends Histogram<L> {
-  /** The returned function observes the seconds since this call, and returns them. Each label can be given to either. */
+  /**
+   * Starts a timer. The returned function observes the seconds since the start, and returns them. Each label can be
+   * passed either to `startTimer()` or to the returned function.
+   */
   startTimer(labels?: Partial<Labels<L>>): (labels?: Partial<Labels<L>>) => number;
   labels(values: Labels<L>): FullHistogram;
 }
 
-/** A registerer whose metrics have the optional methods. `withMetricPrefix()` makes one of any other. */
+/**
+ * A registerer whose metrics have the optional methods. `withMetricPrefix()` turns any `Registerer` into a
+ * `FullRegisterer`.
+ */
 export interface FullRegisterer extends Registerer {
   gauge<const L extends string = never>(spec: GaugeSpec<L>): FullGauge<L>;
   histogram<const L extends string = never>(

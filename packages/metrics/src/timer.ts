@@ -19,7 +19,7 @@ export function startTimer(
   const startedAt = nowMs();
   return (atEnd) => {
     const seconds = (nowMs() - startedAt) / 1000;
-    // `labels()` refuses an incomplete set.
+    // The cast is safe: `labels()` throws if a label is missing.
     const labels = { ...first, ...atEnd } as Labels<string>;
     record(seconds, Object.keys(labels).length > 0 ? labels : undefined);
     return seconds;

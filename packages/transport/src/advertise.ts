@@ -30,7 +30,7 @@ export interface AdvertiseInput {
 /** The IP of a member to join. */
 export interface Seed {
   readonly ip: Uint8Array;
-  /** The source address of the route to it. Undefined if there is no route, or the runtime does not tell. */
+  /** The source address of the route to this IP. Undefined if there is no route, or the runtime does not tell. */
   readonly source: Uint8Array | undefined;
 }
 
@@ -42,8 +42,9 @@ export interface Advertised {
 }
 
 /**
- * Chooses the address that other members dial. A configured one wins, and has a port of its own. A specific bind address
- * comes next. A member that listens on all addresses detects one. T-11 T-15
+ * Chooses the address that other members dial. A configured advertise address comes first, with the configured
+ * advertise port. A specific bind address comes next. A member that listens on all addresses detects its address. T-11
+ * T-15
  *
  * @throws {AdvertiseError} if the configured address cannot be dialled, or if this machine has no suitable one.
  */
@@ -61,7 +62,10 @@ export function isWildcard(bindAddress: string): boolean {
   return bindAddress === '' || (ip && (toIpv4(ip) ?? ip))?.every((byte) => byte === 0) === true;
 }
 
-/** IPv4 has 4 bytes if it comes from the bind address, and 16 otherwise. Peers compare the bytes, so do as dskit. */
+/**
+ * IPv4 has 4 bytes if it comes from the bind address, and 16 otherwise. Peers compare the bytes, so the lengths must be
+ * the same as in dskit.
+ */
 function chooseIp(input: AdvertiseInput): Uint8Array {
   if (input.advertiseAddress === '' && !isWildcard(input.bindAddress)) {
     const bound = parseIp(input.bindAddress);
@@ -101,7 +105,7 @@ function detectIp({ interfaces, bindAddress, seeds = [] }: AdvertiseInput): Uint
     best(seeds.map((seed) => seed.ip)) ??
     best(seeds.map((seed) => seed.source ?? onLinkAddress(external, seed.ip))) ??
     usual ??
-    // Only this machine and its containers reach these two.
+    // The last two fallbacks, a container bridge and loopback, are reachable only from this machine and its containers.
     interfaceIp(interfaces, prefersIpv6) ??
     (seeds.every((seed) => isLoopback(seed.ip)) ? seeds[0]?.ip : undefined);
   if (ip !== undefined) return ip;
@@ -110,7 +114,7 @@ function detectIp({ interfaces, bindAddress, seeds = [] }: AdvertiseInput): Uint
   );
 }
 
-/** dskit's choice, and else a public address. */
+/** Picks an address from the interfaces: the one that dskit would choose or, if there is none, a public address. */
 function interfaceIp(
   interfaces: readonly NetworkInterface[],
   prefersIpv6: boolean,
@@ -124,7 +128,10 @@ function interfaceIp(
   return selectFirstAddress(usable, { names: [], enableIpv6: true });
 }
 
-/** Without an interface's additional /32 addresses: those are virtual IPs, which move between machines. */
+/**
+ * The unicast addresses of the interfaces, without loopback. An interface's additional /32 addresses are left out: they
+ * are virtual IPs, which move between machines.
+ */
 function ownAddresses(interfaces: readonly NetworkInterface[]): readonly Uint8Array[] {
   return interfaces.flatMap(({ addresses }) =>
     addresses

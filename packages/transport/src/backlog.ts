@@ -1,20 +1,23 @@
 import type { Runtime } from '@ml/runtime';
 
-/** Counting takes two more turns, which is too much to spend on each packet. */
+/**
+ * The least time between the starts of two counts. A count takes two extra turns of the event loop, which is too much
+ * to spend on each packet.
+ */
 const COUNT_INTERVAL_MS = 500;
 
 /**
  * Detects input that queues up in the kernel. In one turn of the event loop, libuv accepts one connection and reads 32
- * datagrams. Node.js cannot tell how many are left, but none are if a turn takes fewer.
+ * datagrams. Node.js cannot tell how many are left, but a turn that takes fewer shows that the queue is empty.
  */
 export class Backlog {
   readonly #runtime: Runtime;
   readonly #perTurn: number;
-  /** Taken in this turn. */
+  /** The connections or datagrams that were taken from the kernel in this turn of the event loop. */
   #taken = 0;
-  /** Consecutive turns that took all they could. */
+  /** The number of consecutive full turns. A turn is full if it took as many connections or datagrams as libuv allows. */
   #fullTurns = 0;
-  /** When the first of those began. Undefined while no turn is being counted. */
+  /** When the first of the consecutive full turns began. Undefined while no turn is being counted. */
   #startedAt: number | undefined;
   #nextCountAt: number = Number.NEGATIVE_INFINITY;
 

@@ -3,7 +3,7 @@ import type { Stream } from './transport.ts';
 
 /** A lingering close ends when the peer has been silent for this long. */
 export const LINGER_IDLE_MS = 5000;
-/** It ends after this time even if the peer keeps sending. */
+/** A lingering close ends after this time even if the peer keeps sending. */
 export const LINGER_LIMIT_MS = 30_000;
 
 /** Closes a stream, which may be broken already. Never rejects. */

@@ -1,13 +1,16 @@
 import { MlError } from '@ml/runtime';
 
-/** The transport cannot listen on one of its addresses. It listens on none of them then. */
+/** The transport cannot listen on one of its addresses. The transport then listens on none of its addresses. */
 export class BindError extends MlError<'ML_TRANSPORT_BIND'> {
   constructor(message: string, options?: ErrorOptions) {
     super('ML_TRANSPORT_BIND', message, options);
   }
 }
 
-/** What to write in three situations, in the words of the caller's options or flags. */
+/**
+ * The setting that solves an {@link OpenMemberError} in each of three situations, phrased with the caller's options or
+ * flags.
+ */
 interface OpenRemedies {
   readonly laptop: string;
   readonly production: string;
@@ -74,8 +77,9 @@ export type DialFailure =
 /**
  * A stream could not be opened, or a packet not sent. Expected while members join and leave.
  *
- * The `cause` is a `TimeoutError` only if the other side has accepted the connection, and a handshake has timed out. Gossip
- * then knows that a process runs there, and a starting member waits for it instead of counting as the first.
+ * The `cause` is a `TimeoutError` only if the other side has accepted the connection, and a handshake has timed out.
+ * Gossip then knows that a process runs there, and a starting member waits for it instead of assuming that it is the
+ * cluster's first member.
  */
 export class DialError extends MlError<'ML_TRANSPORT_DIAL'> {
   readonly reason: DialFailure;

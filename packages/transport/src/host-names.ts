@@ -43,7 +43,7 @@ export async function resolveHostNames(given: Addresses, lookup: Lookup): Promis
   for (const host of given.bindAddresses) {
     const found = isHostName(host) ? await ipsOf(host, lookup, refusalOf('bind', host)) : [host];
     const ip = found.find((one) => own.includes(one)) ?? found[0] ?? host;
-    // A file and a flag may both give it, and the second listener would find the port in use.
+    // A file and a flag may give the same address, and a second listener on it would find the port in use.
     const isSame = (other: string): boolean =>
       (canonicalIp(other) ?? other) === (canonicalIp(ip) ?? ip);
     if (!bindAddresses.some(isSame)) bindAddresses.push(ip);
@@ -100,7 +100,7 @@ function refusalOf(use: 'bind' | 'advertise', name: string): Refusal {
     );
 }
 
-/** IPv4 first. */
+/** Resolves a host name. IPv4 addresses come first in the result. */
 async function ipsOf(
   name: string,
   { resolveHost, runtime, signal }: Lookup,

@@ -1,4 +1,4 @@
-/** For the other `@ml` packages of the same version. It can change in any release. */
+/** For the other `@ml` packages of the same version. These exports can change in any release. */
 
 export { formatAddress } from './address.ts';
 export { closeStream } from './close-stream.ts';

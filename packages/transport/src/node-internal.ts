@@ -1,4 +1,4 @@
-/** For the other `@ml` packages of the same version. It can change in any release. */
+/** For the other `@ml` packages of the same version. These exports can change in any release. */
 
 export { nodeInterfaces } from './node-interfaces.ts';
 export { listenFault, listenOptions } from './node-listen.ts';

@@ -33,12 +33,12 @@ export interface ListenOptions {
    */
   readonly advertise?: string | undefined;
   /**
-   * Authenticates and encrypts all connections with mutual TLS. All members need the same one: at least 32 random
-   * characters, as from `openssl rand -hex 32`. Default: none, with which the member starts only on loopback or with `tls`.
-   * The word `plaintext` accepts that anybody who reaches the port can read and write.
+   * Authenticates and encrypts all connections with mutual TLS. All members need the same secret: at least 32 random
+   * characters, as from `openssl rand -hex 32`. Default: none. Without a secret, the member starts only on loopback or
+   * with `tls`. The word `plaintext` accepts that anybody who reaches the port can read and write.
    *
-   * A list, or a string with commas, rotates it: a member presents the first entry and accepts all. Deploy `[old, next]`, then
-   * `[next, old]`, then `next`. To secure a running open cluster, write `'plaintext'` for `old`.
+   * A list, or a string with commas, rotates the secret: a member presents the first entry and accepts all. Deploy
+   * `[old, next]`, then `[next, old]`, then `next`. To secure a running open cluster, write `'plaintext'` for `old`.
    */
   readonly secret?: string | readonly string[] | undefined;
   /** TLS with certificates of your own CA, in place of `secret`. All members need it, or none. Default: none. */
@@ -81,7 +81,7 @@ const TLS_OPTIONS: Readonly<Record<keyof ClusterTls, true>> = {
   allowAnonymous: true,
 };
 
-/** Without the option `port`, the first free one of these is taken. */
+/** Without the option `port`, the member takes the first of these ports that is free. */
 const DEFAULT_PORTS: readonly number[] = Array.from({ length: 100 }, (_, at) => 7946 + at);
 
 /** Errors of the transport name the flags of ml-server. These are the options that they mean. */
@@ -102,7 +102,10 @@ export function listenFault(options: ListenOptions): string | undefined {
   return fault && redactSecrets(fault);
 }
 
-/** Other errors would quote the value, and a host name is sent to the name servers. */
+/**
+ * Detects a secret or key that was passed as another option by mistake. This check comes first: the other errors would
+ * quote the value, and a host name would be sent to the name servers.
+ */
 function misplacedSecret(
   options: ListenOptions & Pick<OpenOptions, 'network'> & { readonly keys?: unknown },
 ): string | undefined {
@@ -236,7 +239,10 @@ function settingsOf(options: OpenOptions, port: number): Partial<TcpTransportOpt
   };
 }
 
-/** Undefined if the text is no address, or has no port although any free port is taken. */
+/**
+ * Parses the option `advertise`. Undefined if the text is not an address. Also undefined if the text has no port and
+ * `port` is 0 (any free port).
+ */
 function addressOf(advertise: string, port: number): Address | undefined {
   if (isHost(advertise) && port > 0) return { host: advertise, port };
   const [, name = '', digits] = /^(.*):(\d{1,5})$/.exec(advertise) ?? [];

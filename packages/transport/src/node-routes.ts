@@ -3,7 +3,7 @@ import type { Seed } from './advertise.ts';
 import { isUnicast } from './interfaces.ts';
 import { parseIp } from './ip.ts';
 
-/** Routes that are looked up. The members of a cluster are in few networks. */
+/** The most seeds whose route is looked up. The members of a cluster are in only a few networks. */
 const MAX_ROUTES = 16;
 /** Any port will do. */
 const DISCARD_PORT = 9;
@@ -25,7 +25,7 @@ function sourceFor(host: string): Promise<Uint8Array | undefined> {
     const socket = createSocket(host.includes(':') ? 'udp6' : 'udp4');
     const finish = (source?: Uint8Array): void => {
       socket.close();
-      // Deno answers 0.0.0.0.
+      // On Deno, the socket reports 0.0.0.0 as its address, which counts as unknown.
       resolve(source && isUnicast(source) ? source : undefined);
     };
     socket.once('error', () => finish());

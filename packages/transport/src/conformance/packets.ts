@@ -2,7 +2,10 @@ import { formatIp } from '../ip.ts';
 import type { ConformanceCase } from './case.ts';
 import { expect, expectBytes, open, pattern } from './helpers.ts';
 
-/** A transport may drop a packet that waits for a writer. dskit's has three writers, so none of this many waits. */
+/**
+ * The number of packets that are sent at once. A transport may drop a packet that has to wait for a writer. dskit's
+ * transport has three writers, so no packet of such a burst has to wait.
+ */
 const BURST = 3;
 const MAX_RESTS = 150;
 

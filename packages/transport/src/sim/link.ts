@@ -3,7 +3,7 @@ import type { Random } from '@ml/runtime';
 /** Draws one latency in milliseconds. */
 export type LatencySampler = (random: Random) => number;
 
-/** Faults of a link in one direction. What is left out does not happen. */
+/** Faults of a link in one direction. A fault that is omitted does not occur. */
 export interface LinkFaults {
   /** One-way latency in milliseconds: fixed, uniform in [min, max], or drawn by a function. Default 0. */
   readonly latencyMs?: number | readonly [min: number, max: number] | LatencySampler;
@@ -15,7 +15,7 @@ export interface LinkFaults {
   readonly duplicate?: number;
   /** Fraction of packets that are delayed by {@link reorderMs}, so that later ones arrive first. Datagrams only. */
   readonly reorder?: number;
-  /** In milliseconds. Default 20. */
+  /** The delay of a reordered packet, in milliseconds. Default 20. */
   readonly reorderMs?: number;
   /** Fraction of packets with one flipped bit. Datagrams only, since TCP detects it. */
   readonly corrupt?: number;
@@ -35,7 +35,7 @@ export function drawLatencyMs(faults: LinkFaults, random: Random): number {
   return min + (max - min) * random.float();
 }
 
-/** Whether something with this probability happens. Draws no random number when it cannot. */
+/** Whether something with this probability happens. Draws no random number if the probability is 0 or undefined. */
 export function happens(probability: number | undefined, random: Random): boolean {
   return probability !== undefined && probability > 0 && random.float() < probability;
 }

@@ -33,7 +33,7 @@ export class Partitions {
 
   /** Adds a partition. Disposing ends it. */
   add(cut: Cut): Disposable {
-    // A function of its own, so that equal cuts count as two.
+    // Wraps the function, so that adding the same `cut` twice gives two independent entries in the set.
     const own: Cut = (from, to) => cut(from, to);
     this.#cuts.add(own);
     return { [Symbol.dispose]: () => this.#cuts.delete(own) };

@@ -10,11 +10,15 @@ import { TrafficCounter } from './traffic.ts';
 /** Options of {@link Paths}. */
 export interface PathsOptions {
   readonly runtime: VirtualRuntime;
-  /** Faults of each link without its own, or a function that returns them for the IPs of two hosts. Default: none. */
+  /**
+   * The faults of each link that has none set with `setLink()`, or a function that returns them for the IPs of two
+   * hosts. Default: none.
+   */
   readonly link?: LinkFaults | ((from: string, to: string) => LinkFaults);
   /**
    * `datagram`: a packet takes one latency, and can be lost, duplicated, delayed or corrupted. `tcp`: each packet is a
-   * connection, as in dskit. It takes `connectRoundTrips` more, and loss only delays it. Default `datagram`.
+   * connection, as in dskit. The packet takes `connectRoundTrips` extra round trips, and loss only delays it. Default
+   * `datagram`.
    */
   readonly mode?: 'datagram' | 'tcp';
   /** Round trips before the first byte of a connection: 1 for TCP (the default), 2 with TLS 1.3. */
@@ -35,8 +39,8 @@ export interface PathUser {
 }
 
 /**
- * The first retransmission of data and of a connection's first segment, in milliseconds. Each further one takes twice
- * as long.
+ * The delays before the first retransmission of data and of a SYN, in milliseconds. Each further retransmission waits
+ * twice as long.
  */
 const DATA_RETRY_MS = 200;
 const CONNECT_RETRY_MS = 1000;
@@ -59,7 +63,7 @@ export class Paths {
   readonly #random: Random;
   readonly #hosts = new Map<string, SimHost>();
   readonly #links = new Map<string, Map<string, Link>>();
-  /** When the last byte leaves that waits for a link, by "from to". */
+  /** For each link, keyed by "from to": the time at which its last queued byte will have left. */
   readonly #busyUntil = new Map<string, number>();
   readonly #connections = new Set<PathUser>();
 
@@ -160,7 +164,7 @@ export class Paths {
     return delay;
   }
 
-  /** A connection exists from now on, until {@link closed}. */
+  /** Registers an open connection, until {@link closed} is called for it. */
   opened(connection: PathUser): void {
     this.#connections.add(connection);
   }

@@ -34,7 +34,7 @@ export class SimHost {
   readonly listeners: Map<number, HostTransport> = new Map<number, HostTransport>();
   readonly traffic: TrafficCounter = new TrafficCounter();
   up: boolean = true;
-  /** Whether it keeps persistent connections. If both ends do, a packet needs no TCP handshake. T-53 */
+  /** Whether the host keeps persistent connections. If both ends do, a packet needs no TCP handshake. T-53 */
   keepsConnections: boolean = false;
   /** Pauses that have not ended. */
   pauses: number = 0;
@@ -51,7 +51,10 @@ export class SimHost {
     else this.traffic.dropped();
   }
 
-  /** Returns what waits, in the order of arrival. A host that is up and still paused keeps it. */
+  /**
+   * Removes and returns the arrivals that were queued during a pause, in order. Returns none while the host is up and
+   * still paused.
+   */
   takeHeld(): readonly (() => void)[] {
     if (this.pauses > 0 && this.up) return [];
     const held = this.#held;

@@ -1,12 +1,16 @@
 import type { Runtime } from '@ml/runtime';
 import { Backlog } from '../backlog.ts';
 
-/** Gossip brings about 15 packets a second, which fill the kernel's queue of 1024 in a little over a minute. */
+/**
+ * How long a backlog may last before the queued connections are reset. Gossip brings about 15 packets a second, which
+ * fill the kernel's queue of 1024 in a little over a minute.
+ */
 const SHED_INTERVAL_MS = 30_000;
 
 /**
- * The connections that wait in the kernel for a busy process. If peers dial for each packet, the queue never drains. Once
- * full it drops SYNs, and each packet then blocks one of a dskit peer's three writers for 2 s. So it is shed before. T-54
+ * The kernel's accept queue of a busy process. If peers open a connection for each packet, the queue never drains. A
+ * full queue drops SYNs, and each packet then blocks one of a dskit peer's three writers for 2 s. So the waiting
+ * connections are reset (load shedding) before the queue is full. T-54
  */
 export class AcceptQueue {
   readonly #runtime: Runtime;
@@ -40,7 +44,8 @@ export class AcceptQueue {
     this.#accepted += 1;
     if (this.backlogSince !== undefined) {
       if (now - this.#windowStartedAt < SHED_INTERVAL_MS) return;
-      // A burst of joins drains by itself.
+      // Sheds only if most connections are packets. A backlog of streams comes from a burst of joins, and drains by
+      // itself.
       if (2 * this.#streams < this.#accepted) this.#shed();
     }
     this.#windowStartedAt = now;
@@ -48,7 +53,10 @@ export class AcceptQueue {
     this.#streams = 0;
   }
 
-  /** An accepted connection has turned out to be a stream, which unlike a connection for packets has no fallback. */
+  /**
+   * Records that an accepted connection has turned out to be a stream. Unlike a connection for packets, a stream has no
+   * fallback if it is reset.
+   */
   onStream(): void {
     this.#streams += 1;
   }

@@ -25,7 +25,10 @@ export class ForeignConnections {
     this.#log = new LimitedLog(runtime, { intervalMs: LOG_INTERVAL_MS });
   }
 
-  /** HTTP gets an answer, since a scrape of the wrong port is the usual reason. */
+  /**
+   * Logs and closes a connection that speaks another protocol. An HTTP request gets an answer first, since it is
+   * usually a scrape of the wrong port.
+   */
   refuse(socket: TcpSocket, first: Uint8Array, onClose: SocketEvents['onClose']): void {
     const { remote } = socket;
     const protocol = guessProtocol(first);

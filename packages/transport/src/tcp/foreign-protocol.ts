@@ -17,7 +17,7 @@ export function guessProtocol(bytes: Uint8Array): ForeignProtocol {
   return MEMBERLIST_TYPES.includes(first) ? 'memberlist' : 'unknown';
 }
 
-/** What the operator should do about it. */
+/** For each protocol, a hint for the log that tells the operator what to do. */
 export const FOREIGN_HINTS: Readonly<Record<ForeignProtocol, string>> = {
   http: 'an HTTP request on the gossip port: point the scrape configuration or health check to the HTTP port, which has metrics and status pages',
   tls: 'a TLS handshake on a gossip port without TLS: use TLS on all members or on none. A secret turns TLS on too: give this member the secret',
@@ -32,8 +32,9 @@ export const FOREIGN_HINTS: Readonly<Record<ForeignProtocol, string>> = {
 const HTTP_BODY = 'This is the gossip port. Metrics and status pages are on the HTTP port.\n';
 
 /**
- * With this, a refused newcomer finds out whether a seed is a member. Members take it for HTTP. A proxy must not, because it
- * would rewrite the answer. T-25
+ * A joining member whose connections are refused sends these bytes to find out whether the seed is a member. Members
+ * take them for an HTTP request and send {@link HTTP_ANSWER}. The NUL byte keeps a proxy from accepting them as HTTP,
+ * because a proxy would rewrite the answer. T-25
  */
 export const MEMBER_PROBE: Uint8Array = new TextEncoder().encode('OPTIONS \0\r\n\r\n');
 

@@ -26,7 +26,7 @@ export interface TcpTransportMetrics {
   readonly rejected: Counter<'reason'>;
 }
 
-/** Registers the counters. Those that dskit has too have its names. T-30 */
+/** Registers the counters. Counters that also exist in dskit have the same names as there. T-30 */
 export function tcpTransportMetrics(registerer: Registerer): TcpTransportMetrics {
   const dskit = (name: string, help: string): Counter =>
     registerer.counter({ name: `memberlist_tcp_transport_${name}`, help });

@@ -36,7 +36,7 @@ export class NodeTcpSocket implements TcpSocket {
     this.isEncrypted = 'encrypted' in socket;
     this.#tls = opened === 'secureConnect';
     this.#open = opened === undefined;
-    // Not once(): removing a listener is slow, and each of these events comes once anyway.
+    // Uses on() instead of once(): removing a listener is slow, and each of these events fires only once anyway.
     if (this.#tls) {
       socket.on('connect', () => {
         this.#connected = true;
@@ -66,7 +66,7 @@ export class NodeTcpSocket implements TcpSocket {
   }
 
   resume(): void {
-    // A listener for data starts the flow, so adding it only now saves a pause.
+    // Adding a `data` listener starts the flow of data. Adding it only here saves a call of pause() in the constructor.
     if (!this.#isReading) this.#socket.on('data', (chunk: Buffer) => this.#onData(chunk));
     this.#isReading = true;
     this.#socket.resume();
@@ -82,14 +82,16 @@ export class NodeTcpSocket implements TcpSocket {
 
   end(done: () => void, needsInput: boolean = false): void {
     this.#socket.on('finish', done);
-    // This call may come from a read. On Node.js 22 and 24, a TLS shutdown discards the records that the read has yet to decrypt.
+    // This method may be called from within a read. On Node.js 22 and 24, a TLS shutdown discards the records that the
+    // read has not decrypted yet, so the shutdown is deferred.
     if (needsInput && this.isEncrypted && this.#hasReceived) afterIo(() => this.#socket.end());
     else this.#socket.end();
   }
 
   /**
-   * libuv reports a hang-up after a short read as EOF, without the further read that would return the error. Node.js has no
-   * public way to make that read. Windows has neither this shortcut nor a descriptor.
+   * Detects a reset that was reported as a normal end. libuv reports a hang-up after a short read as EOF, without the
+   * further read that would return the error. Node.js has no public way to make that read, so it is made on the file
+   * descriptor. On Windows, libuv does not skip the read, and sockets have no descriptor.
    */
   resetError(): Error | undefined {
     if (this.#failure !== undefined) return this.#failure.error;
@@ -108,8 +110,9 @@ export class NodeTcpSocket implements TcpSocket {
       socket.destroy();
       return;
     }
-    // The kernel would answer the tickets with a reset, and drop what it has not sent yet. So the socket stays open in
-    // the background until the peer closes, without keeping the process alive.
+    // If the socket were closed now, the kernel would answer the peer's session tickets with a reset, and drop what it
+    // has not sent yet. So the socket stays open in the background until the peer closes, without keeping the process
+    // alive.
     const close = (): void => void socket.destroy();
     socket.unref().setTimeout(TICKET_WAIT_MS, close).on('data', close);
     queueMicrotask(() => this.#onClose());
@@ -122,7 +125,7 @@ export class NodeTcpSocket implements TcpSocket {
   #onData({ buffer, byteOffset, byteLength }: Buffer): void {
     this.#awaitsTickets = false;
     this.#hasReceived = true;
-    // Not the Buffer itself, whose slice() does not copy, unlike that of a Uint8Array.
+    // Passes a plain Uint8Array view, because slice() of a Buffer does not copy and slice() of a Uint8Array does.
     this.#events?.onData?.(new Uint8Array(buffer, byteOffset, byteLength));
   }
 
@@ -131,7 +134,8 @@ export class NodeTcpSocket implements TcpSocket {
       this.#events?.onEnd?.();
       return;
     }
-    // Records that were written successfully also count as unsent until the end of the turn.
+    // Checks again later, because even records that were written successfully count as unsent until this turn of the
+    // event loop ends.
     afterIo(() => {
       if (this.#socket.destroyed || hasUnsendableRecords(this.#socket))
         this.#failure ??= { reason: 'broken', error: new StreamError('reset by the peer') };
@@ -172,8 +176,8 @@ export class NodeTcpSocket implements TcpSocket {
 }
 
 /**
- * Whether a TLS socket holds records for a connection that is gone. The kernel reports a reset only once. If the write of
- * the session tickets gets that error, Node.js drops it, and the reader sees a normal end.
+ * Whether a TLS socket holds records for a connection that is gone. The kernel reports a reset only once. If the write
+ * of the session tickets gets that error, Node.js drops the error, and the reader sees a normal end.
  */
 function hasUnsendableRecords(socket: Socket): boolean {
   const handle = Reflect.get(socket, '_handle');

@@ -26,12 +26,13 @@ export function nodeSockets(security: Security | undefined): TcpSockets {
       const tls = use === 'probe' ? undefined : security?.connectOptions(to);
       if (security === undefined || tls === undefined) {
         const socket = connect({ host, port, allowHalfOpen: true });
-        // A packet is a single write, which needs neither option.
+        // A packet is a single write, so it needs neither TCP_NODELAY nor keep-alive.
         if (use !== 'packet') socket.setNoDelay(true).setKeepAlive(true, KEEPALIVE_MS);
         return new NodeTcpSocket(socket, to, {});
       }
       const options = { host, port, allowHalfOpen: true, ...tls };
-      // A resumed connection lacks the certificate chain, by which a long-lived one is judged when the CAs change.
+      // Only packets resume TLS sessions. A resumed connection lacks the peer's certificate chain, which is needed to
+      // verify a long-lived connection again when the CAs change.
       const socket =
         use === 'packet'
           ? sessions.connect(formatAddress(to), options)

@@ -6,7 +6,10 @@ import { canonicalIp } from '../ip.ts';
 import type { ListenerEvents } from './sockets.ts';
 import { PACKET_TYPE } from './wire.ts';
 
-/** dskit writes a packet in three parts and closes. Most have arrived whole after this time. */
+/**
+ * dskit writes a packet in three parts and closes. Most packets have arrived completely this long after their
+ * connection was accepted.
+ */
 const ARRIVAL_MS = 2;
 const MAX_BYTES = 256 * 1024;
 
@@ -22,9 +25,9 @@ interface Handle {
 let scratch: Uint8Array | undefined;
 
 /**
- * Reads a packet that has arrived whole straight from its descriptor. A `net.Socket` for each would be a fifth of the CPU
- * time of a member among dskit's. Every other connection becomes a socket as usual, and so do all where the server has no
- * such handle.
+ * Reads a packet that has arrived whole straight from its descriptor. A `net.Socket` for each packet would take a fifth
+ * of the CPU time of a member whose peers run dskit. Every other connection becomes a socket as usual. If the server
+ * lacks Node's TCP handle, all connections do.
  */
 export function readWholePackets(server: Server, events: ListenerEvents): void {
   const listener: Handle | undefined = Reflect.get(server, '_handle');
@@ -54,7 +57,10 @@ export function readWholePackets(server: Server, events: ListenerEvents): void {
   };
 }
 
-/** What a non-blocking descriptor has now. `end` is set only for a packet whose connection is over. */
+/**
+ * Reads the bytes that are available on a non-blocking descriptor. `end` is set only if they are a packet and the
+ * connection has ended or broken.
+ */
 function readArrived(fd: number): {
   readonly bytes: Uint8Array;
   readonly end: 'ended' | 'broken' | undefined;

@@ -38,7 +38,10 @@ export class PacketSender {
   readonly #sender: string;
   readonly #log: LimitedLog;
   readonly #sending = new Set<TcpSocket>();
-  /** Each with the caller that waits for the end of its linger, if one does. */
+  /**
+   * Sockets that have sent their packet and wait for the receiver to close. Each maps to the callback, if any, to call
+   * when that wait ends.
+   */
   readonly #lingering = new Map<TcpSocket, OnSent | undefined>();
   /** The addresses to which the last packet could not be sent. */
   readonly #failing = new BoundedMap<string, true>(MAX_FAILING);
@@ -68,7 +71,7 @@ export class PacketSender {
     return this.#sending.size;
   }
 
-  /** Packets that wait. */
+  /** The number of packets that wait for a writer. */
   get waiting(): number {
     return this.#writers.waiting;
   }
@@ -130,8 +133,8 @@ export class PacketSender {
   }
 
   /**
-   * Sends without a writer. The caller limits how many are sent at a time. Success is reported only after the linger,
-   * since the process may exit then.
+   * Sends at once, without waiting for a free writer. The caller limits how many are sent at a time. Success is
+   * reported only after the lingering close (see `#linger`), since the process may exit as soon as success is reported.
    */
   sendNow(to: Address, payload: Uint8Array, done: OnSent): void {
     const socket = this.#send(to, payload, (failure) => {
@@ -195,8 +198,9 @@ export class PacketSender {
   }
 
   /**
-   * A packet is out: closes its connection, with TLS only after a while. The receiver may still be sending session
-   * tickets; if we had closed, the system would answer them with a reset, which can destroy the packet.
+   * Closes the connection of a packet that has been sent. With TLS, waits a while for the receiver to close first. The
+   * receiver may still be sending session tickets; if we had closed, the system would answer them with a reset, which
+   * can destroy the packet.
    */
   #linger(socket: TcpSocket): void {
     const { lingerMs } = this.#sockets;

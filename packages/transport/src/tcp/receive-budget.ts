@@ -1,8 +1,8 @@
 /** A message that is being received or handled. */
 export interface HeldMessage {
-  /** Memory that it takes. */
+  /** The memory that the message takes. */
   bytes: number;
-  /** Gives it up, because there is no memory for it. */
+  /** Drops the message, because there is no memory for it. */
   readonly cut: () => void;
 }
 
@@ -19,7 +19,7 @@ export class ReceiveBudget {
     this.#limitBytes = limitBytes;
   }
 
-  /** A message takes more memory than before, or less if `bytes` is negative. */
+  /** Accounts for `bytes` more memory of a message, or less if `bytes` is negative. */
   hold(message: HeldMessage, bytes: number): void {
     this.#held.add(message);
     message.bytes += bytes;

@@ -9,7 +9,7 @@ export interface SocketFailure {
 
 /** What happens on a socket. No function is called while a call on the socket is running, and none after `onClose`. */
 export interface SocketEvents {
-  /** The TCP connection of a dialled socket stands, and its TLS handshake begins. */
+  /** The TCP connection of a dialled socket is established, and its TLS handshake begins. */
   onHandshake?(): void;
   /** A dialled socket is connected. With TLS the certificate of the peer has been checked. */
   onOpen?(): void;
@@ -25,15 +25,16 @@ export interface TcpSocket {
   readonly remote: Address;
   /** Whether the connection uses TLS. Default false. */
   readonly isEncrypted?: boolean;
-  /** Says who gets the events from now on. Nothing is read before the first {@link resume}. */
+  /** Sets the receiver of all further events. Nothing is read before the first {@link resume}. */
   attach(events: SocketEvents): void;
   resume(): void;
   pause(): void;
   /** `done` is called once: when the bytes have been handed to the system, or with an error. */
   write(bytes: Uint8Array, done: (error: Error | undefined) => void): void;
   /**
-   * Sends the end after all bytes written so far. `done` is called when it is out, and never if the connection breaks
-   * first. With `needsInput`, a TLS connection finishes its current read first, which delays the end in a busy process.
+   * Half-closes the connection after all bytes written so far. `done` is called when the FIN has been sent, and never
+   * if the connection breaks first. With `needsInput`, a TLS connection finishes its current read first, which delays
+   * the end in a busy process.
    */
   end(done: () => void, needsInput?: boolean): void;
   /** During `onEnd`: the error, if the end was really a reset. */
@@ -46,13 +47,19 @@ export interface TcpSocket {
 
 /** What happens on a listener. */
 export interface ListenerEvents {
-  /** Whether connections have lately been packets, so that {@link onPacket} may be called and is worth a short wait. */
+  /**
+   * Whether recent connections have carried single packets. If so, the listener may wait briefly for a whole packet and
+   * call {@link onPacket}.
+   */
   readonly expectsPackets: boolean;
   /** Somebody connects. With TLS the handshake follows. False refuses the connection. */
   onAccept(remote: Address): boolean;
   /** An accepted connection can be used. */
   onSocket(socket: TcpSocket): void;
-  /** Replaces the other events for a connection that has brought a whole packet, given without its first byte, and is closed. */
+  /**
+   * Called instead of all other events for a connection that has delivered a whole packet and is already closed.
+   * `bytes` lacks the connection's first byte.
+   */
   onPacket(remote: Address, bytes: Uint8Array, how: 'ended' | 'broken'): void;
   /** An accepted connection is gone, whether it could be used or not. Called once for each. */
   onRelease(remote: Address): void;

@@ -39,7 +39,10 @@ export function encodePacket({ sender, payload, digest }: PacketFrame): Uint8Arr
   return bytes;
 }
 
-/** Reads what follows the first byte of a packet connection. Undefined if bytes are missing. The parts are no copies. */
+/**
+ * Reads what follows the first byte of a packet connection. Undefined if bytes are missing. The payload and the digest
+ * are views of the input.
+ */
 export function decodePacket(bytes: Uint8Array): PacketFrame | undefined {
   const payloadAt = 1 + (bytes[0] ?? 0);
   const digestAt = bytes.length - DIGEST_BYTES;

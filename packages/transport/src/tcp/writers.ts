@@ -22,10 +22,10 @@ export interface Write {
 interface Peer {
   readonly name: string;
   running: number;
-  /** Its waiting writes, oldest first. */
+  /** The writes that wait for this peer, oldest first. */
   readonly waiting: Set<Waiting>;
   waitingBytes: number;
-  /** Its latest write stalled. */
+  /** Whether the latest write to this peer stalled. */
   isSlow: boolean;
 }
 
@@ -42,8 +42,9 @@ interface Running {
 }
 
 /**
- * Decides when each packet is sent. Responsive peers share `maxConcurrentWrites` writers. A slow peer uses none of those:
- * it has the same number to itself (a bulkhead), so it delays only its own packets. T-20 T-23
+ * Decides when each packet is sent. A writer is a slot for one packet that is being sent. Responsive peers share
+ * `maxConcurrentWrites` writers. A slow peer does not use the shared writers: it has the same number of writers to
+ * itself (a bulkhead), so it delays only its own packets. T-20 T-23
  */
 export class Writers {
   readonly #settings: TcpTransportSettings;
@@ -146,7 +147,10 @@ export class Writers {
     return this.#shared.size < before;
   }
 
-  /** A timer runs only while packets wait. Otherwise the next packet finds the stalled writes. */
+  /**
+   * Keeps a timer that detects stalled writes, but only while packets wait. When none wait, the next `add()` detects
+   * them.
+   */
   #watchForStalls(): void {
     const [oldest] = this.#shared;
     if (this.#queue.size === 0 || oldest === undefined || !this.#mayStall()) {
@@ -163,7 +167,10 @@ export class Writers {
     });
   }
 
-  /** When many peers fall silent at once, a packet can spend all its time behind their first writes. It is still sent. */
+  /**
+   * Drops a packet that has waited too long for a writer, with one exception. When many peers stop responding at once,
+   * a packet can spend its whole wait behind the first stalled write to each of them. Such a packet is still sent.
+   */
   #timedOut(waiting: Waiting): void {
     const { write, peer, since } = waiting;
     if (this.#lastStallAt >= since && peer.running < this.#limit && this.#mayStall()) {
@@ -175,7 +182,10 @@ export class Writers {
     this.#watchForStalls();
   }
 
-  /** A full queue drops packets of the peer that has most in it. False if that is the peer of `write`. */
+  /**
+   * Makes room in a full queue by dropping packets of the peer that has the most queued. Returns false if that peer is
+   * the destination of the new write.
+   */
   #makeRoom({ bytes }: Write, peer: Peer): boolean {
     const { maxWaitingPackets, maxWaitingBytes } = this.#settings;
     for (;;) {

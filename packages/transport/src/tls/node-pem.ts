@@ -1,13 +1,13 @@
 import { X509Certificate } from 'node:crypto';
 
-/** A marker after other text, such as `#`, is commented out. */
+/** Matches a PEM block. A BEGIN marker must start its line: a marker after other text, such as `#`, is commented out. */
 const BLOCK = /^-----BEGIN ([A-Z\d ]+)-----\n(?:(?!-----).*\n)*-----END \1-----/gm;
 /** What remains of a block that lacks its beginning or its end, or was cut within its first line. */
 const FRAGMENT = /(?:^|\n)(?:-----(?:BEGIN|END)|-{1,5}[BEGI]*$)/;
 
 /** The certificates of a PEM file. */
 export interface Bundle {
-  /** Each with its block, which may have trust settings of OpenSSL that the parsed form lacks. */
+  /** Each certificate with its PEM block. The block may have OpenSSL trust settings that the parsed certificate lacks. */
   readonly blocks: ReadonlyMap<X509Certificate, string>;
   /** Whether a block is incomplete or malformed. */
   readonly isDamaged: boolean;

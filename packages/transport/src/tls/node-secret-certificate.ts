@@ -43,10 +43,10 @@ export function deriveIdentity(secret: string, serverName: string): Identity {
   const key = createPrivateKey({ key: pkcs8, format: 'der', type: 'pkcs8' });
   const spki = createPublicKey(key).export({ format: 'der', type: 'spki' });
   const algorithm = sequence(der('oid', ED25519));
-  // OpenSSL looks up a trusted certificate by its subject, so each secret needs its own.
+  // OpenSSL looks up a trusted certificate by its subject, so each secret needs its own subject.
   const commonName = der('utf8String', spki.subarray(-32).toString('hex'));
   const name = sequence(der('set', sequence(der('oid', COMMON_NAME), commonName)));
-  // Any clock will do, even one that was never set.
+  // The validity runs from 1970 to 2200, so the certificate is valid even on a machine whose clock was never set.
   const validity = sequence(
     der('utcTime', '700101000000Z'),
     der('generalizedTime', '22000101000000Z'),

@@ -2,7 +2,7 @@ import type { ConnectionOptions, Server, TLSSocket } from 'node:tls';
 import type { TlsHandshakeError } from '../errors.ts';
 import type { Address } from '../transport.ts';
 
-/** Takes an established connection, to end it if its peer loses our trust. */
+/** Takes an established connection, and closes it later if its peer's certificate is no longer trusted. */
 export type Supervisor = (socket: TLSSocket) => void;
 
 /** How connections are secured: by certificate files, or by a shared secret. */

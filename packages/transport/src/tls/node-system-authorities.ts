@@ -2,7 +2,7 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { decodePem } from './node-pem.ts';
 
-/** The first that exists is read. */
+/** The usual paths of the system's CA bundle. The first file that exists is read. */
 const BUNDLES = [
   '/etc/ssl/certs/ca-certificates.crt',
   '/etc/pki/tls/certs/ca-bundle.crt',

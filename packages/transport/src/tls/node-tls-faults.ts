@@ -15,8 +15,8 @@ interface Fault {
 }
 
 /**
- * What is wrong with some credentials. Faults that those `inUse` have too are left out: peers may have other settings and
- * accept them, and they must not block a renewal. T-42
+ * Lists what is wrong with `credentials`. Faults that the credentials `inUse` have too are left out: peers may have
+ * other settings and accept those faults, and such faults must not block a renewal. T-42
  */
 export function faultsOf(
   credentials: Credentials,
@@ -44,7 +44,10 @@ export function canVerifyClients(credentials: Credentials, settings: TlsSettings
   );
 }
 
-/** When handshakes begin to fail. CAs that are not on the certificate's path do not count while it has one. */
+/**
+ * When handshakes will begin to fail because a certificate expires. If the certificate has a certification path, only
+ * the CAs on that path count.
+ */
 export function credentialsExpiryUnixMs(credentials: Credentials): number {
   const { leaf, intermediates, authorities } = credentials;
   const path = certificationPath(leaf, credentials);

@@ -20,11 +20,11 @@ export interface Credentials {
   readonly texts: TlsTexts;
   readonly leaf: X509Certificate;
   readonly intermediates: readonly X509Certificate[];
-  /** Empty if none are configured and the system has none. Those of Node.js are trusted then. */
+  /** Empty if none are configured and the system has none. The CAs that are built into Node.js are trusted then. */
   readonly authorities: readonly X509Certificate[];
   /** Files of which a part was skipped. */
   readonly damaged: readonly TlsFile[];
-  /** What OpenSSL gets. */
+  /** The PEM texts that are passed to OpenSSL. */
   readonly pem: TlsTexts;
 }
 
@@ -46,7 +46,7 @@ export function parseCredentials(texts: TlsTexts, config: TlsConfig): Credential
   const [leaf, ...intermediates] = cert.blocks.keys();
   if (leaf === undefined) throw noCertificate(cert, describeFile('cert', config));
   const key = parseKey(texts.key, describeFile('key', config));
-  // OpenSSL compares the two only if they are of one type.
+  // Checked here because OpenSSL compares the key with the certificate only if both have the same key type.
   if (!leaf.checkPrivateKey(key)) {
     const reason = intermediates.some((other) => other.checkPrivateKey(key))
       ? 'the key belongs to a later certificate of the file; put that one first'
@@ -62,7 +62,7 @@ export function parseCredentials(texts: TlsTexts, config: TlsConfig): Credential
   return { texts, leaf, intermediates, authorities: [...ca.blocks.keys()], damaged, pem };
 }
 
-/** `tls/ca.pem (-memberlist.tls-ca-path)`. */
+/** Names a file for an error message, as in `tls/ca.pem (-memberlist.tls-ca-path)`. */
 export function describeFile(file: TlsFile, config: TlsConfig): string {
   return `${config[SETTINGS[file]]} (-memberlist.tls-${file}-path)`;
 }
@@ -78,7 +78,8 @@ function read(file: TlsFile, config: TlsConfig): string {
         { cause },
       );
     }
-    // Neither the value nor the cause, which quotes it: it may be the key itself.
+    // The error includes neither the option's value nor the cause, which quotes the value: the value may be the private
+    // key itself.
     throw new TlsConfigError(
       `cannot read the file of -memberlist.tls-${file}-path: ${errorCode(cause)}; give the path of a PEM file, not its contents`,
     );
@@ -107,7 +108,10 @@ function parseKey(text: string, file: string): KeyObject {
   }
 }
 
-/** Leaves out expired intermediates of a trusted root. OpenSSL would prefer one to the renewed one that a peer sends. */
+/**
+ * Leaves out expired intermediates of a trusted root. OpenSSL would prefer an expired intermediate to the renewed one
+ * that a peer sends.
+ */
 function trustAnchors({ blocks }: Bundle): string {
   const isObsolete = (cert: X509Certificate): boolean =>
     expiryUnixMs(cert) < Date.now() &&

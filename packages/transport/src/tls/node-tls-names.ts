@@ -9,11 +9,11 @@ export function sniOf(name: string): string {
 
 /** Whether a subject alternative name matches a DNS name or an IP. As in Go, the common name does not count. */
 export function hasName(cert: X509Certificate, name: string): boolean {
-  // Not tls.checkServerIdentity(), which matches no IPv6 address in Node.js 26.5.
+  // tls.checkServerIdentity() is not used, because it matches no IPv6 address in Node.js 26.5.
   const ip = ipOf(name);
   if (ip !== undefined) return cert.checkIP(ip) !== undefined;
   const host = sniOf(name);
-  // checkHost() would throw in the middle of a handshake.
+  // For these names, checkHost() would throw in the middle of a handshake.
   if (host === '' || host.includes('\0')) return false;
   // The wildcard is also compared literally: unlike Go, OpenSSL does not expand `*.internal`, or match an underscore.
   return [host, `${host}.`, host.replace(/^[^.]+\./, '*.')].some(
@@ -28,7 +28,7 @@ export function hasAnyIp({ subjectAltName = '' }: X509Certificate): boolean {
 
 /** Why the certificate of a dialled peer does not match the expected name. Undefined if it does. */
 export function nameMismatch(cert: X509Certificate, name: string): string | undefined {
-  // To OpenSSL, a leading dot stands for every subdomain.
+  // A name with a leading dot is refused, because OpenSSL would match it with every subdomain.
   if (!name.startsWith('.') && hasName(cert, name)) return undefined;
   const names = cert.subjectAltName;
   if (!names) {

@@ -2,14 +2,20 @@ import { type ConnectionOptions, connect, type TLSSocket } from 'node:tls';
 import type { Clock } from '@ml/runtime';
 import { BoundedMap } from '@ml/runtime/internal';
 
-/** A resumed handshake has no certificates, so one that has expired is noticed after this time at the latest. */
+/**
+ * How long a session may be resumed. A resumed handshake checks no certificates, so an expired certificate is noticed
+ * after this time at the latest.
+ */
 const LIFETIME_MS = 600_000;
 const MAX_SESSIONS = 2048;
 
 interface Session {
   readonly ticket: Buffer;
   readonly expiresAt: number;
-  /** Each change of certificate or CAs makes a new context. Without this, a session would outlive a removed CA. */
+  /**
+   * The secure context in which the session was created. Each change of certificate or CAs makes a new context. Without
+   * comparing contexts, a session would outlive a removed CA.
+   */
   readonly context: ConnectionOptions['secureContext'];
 }
 

@@ -2,13 +2,13 @@
 export interface SecretText {
   readonly entries: readonly string[];
   /**
-   * The parts of comments that release 0.1.0 took for entries. They authenticate nobody, but that release has sealed
-   * stored maps with them.
+   * The parts of comments that release 0.1.0 took for entries. They authenticate nobody. They are kept because that
+   * release used them as keys to seal the maps that it stored.
    */
   readonly comments: readonly string[];
 }
 
-/** 128 bits in hexadecimal. Any client gets the public key, and can test guesses offline. */
+/** 128 bits in hexadecimal. A shorter secret is unsafe: any client gets the public key, and can test guesses offline. */
 const MIN_LENGTH = 32;
 const MAX_LENGTH = 1024;
 const MIN_DISTINCT_CHARACTERS = 8;
@@ -57,11 +57,12 @@ export function weaknessOf(entry: string): string | undefined {
 
 /** A warning if the author of an entry may have meant a comment by some of it. */
 export function ambiguityOf(entries: readonly string[]): string | undefined {
-  // Cutting such a comment off would change the secret, and split a cluster in the middle of an upgrade.
+  // Only a warning: cutting such a comment off would change the secret, and split a cluster in the middle of an
+  // upgrade.
   if (entries.some((entry) => TRAILING_COMMENT.test(entry))) {
     return 'a comment on the line of a secret is part of that secret: rotate to one that has its line to itself';
   }
-  // It may be a passphrase, so it stays in use.
+  // A line of several words may be a passphrase, so it stays in use as a secret.
   if (entries.length > 1 && entries.some((entry) => entry.split(/\s+/).length >= MIN_WORDS)) {
     return 'a line of several words is in use as a secret: if it is a comment, begin it with "# "';
   }

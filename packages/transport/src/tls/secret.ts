@@ -1,8 +1,9 @@
 import { parseSecret, weaknessOf } from './secret-text.ts';
 
 /**
- * Stands for "no secret": alone in a cluster that is open on purpose, or in a list while an open cluster moves to one. An open cluster's stored maps
- * are sealed with it, so it is part of their format.
+ * The entry that stands for "no secret". It is used alone in a cluster that is open on purpose, or in a list while an
+ * open cluster moves to a secret. An open cluster seals its stored maps with this word, so the word is part of their
+ * format.
  */
 export const PLAINTEXT = 'plaintext';
 
@@ -35,12 +36,15 @@ export function secretFault(secret: unknown): string | undefined {
   return undefined;
 }
 
-/** A key of 128 bits in base64. Shorter entries, such as "plaintext", could be ordinary words of a text. */
+/**
+ * The shortest entry that is hidden: the length of a 128-bit key in base64. Shorter entries, such as "plaintext", could
+ * be ordinary words of a text.
+ */
 const MIN_HIDDEN_LENGTH = 22;
 
 /**
- * The text with asterisks in place of each entry of `secret`, which may be unchecked. A part of a longer host name stays,
- * or that name would no longer resolve.
+ * The text with asterisks in place of each entry of `secret`, which need not have been validated. An entry that is only
+ * part of a longer host name is not replaced, or that name would no longer resolve.
  */
 export function hideSecret(text: string, secret: unknown): string {
   return secretEntries([secret].flat().filter((entry) => typeof entry === 'string'))

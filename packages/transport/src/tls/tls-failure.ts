@@ -69,7 +69,7 @@ const CERTIFICATE_FAULTS: ReadonlyMap<string, string> = new Map([
     'CERT_SIGNATURE_FAILURE',
     'the certificate of the peer was not signed by the first trusted CA of that name; trust the right CA, and give CAs of one name key identifiers',
   ],
-  // Node.js has no codes for these.
+  // Node.js has no separate codes for these faults, and reports them all as UNSPECIFIED.
   [
     'UNSPECIFIED',
     'the chain of the peer violates a name constraint, or has a weak key, a weak signature or an unknown critical extension; reissue the certificate that `openssl verify -auth_level 2` names',
@@ -82,7 +82,7 @@ const REFUSALS =
 
 /**
  * The error of a failed handshake, with a message that says what to do about it. `refusal` is why we refused the
- * certificate of a client: a code, in spite of its type in Node.js. T-47
+ * certificate of a client: an error code as a string, although Node.js declares it as an Error. T-47
  */
 export function explainTlsFailure(
   cause: Error,
@@ -110,7 +110,10 @@ export function plaintextError(): Error {
   return Object.assign(new TypeError('it connected in plaintext'), { code: NOT_TLS });
 }
 
-/** A short text that errors of OpenSSL have. Their message has memory addresses and source lines. */
+/**
+ * The short `reason` of an OpenSSL error. The error's `message` is less readable, because it has memory addresses and
+ * source lines.
+ */
 function opensslReason(error: Error): string | undefined {
   return 'reason' in error && 'library' in error && typeof error.reason === 'string'
     ? error.reason

@@ -91,7 +91,7 @@ const CIPHER_SUITES: ReadonlyMap<string, string> = new Map([
 ]);
 
 /**
- * Reads the settings that are no files. T-40
+ * Reads the settings that do not name files. T-40
  *
  * @throws {TlsConfigError} if the certificate or its key is not set, or the version or a cipher suite is not known.
  */
@@ -123,7 +123,10 @@ export function readTlsPolicy(settings: TlsConfig): TlsPolicy {
   return { minVersion, ciphers: cipherList(requestedCiphers, named, minVersion), requestedCiphers };
 }
 
-/** Allowed names need a verified certificate, because anybody can put any name in a self-signed one. T-48 */
+/**
+ * Whether the certificates of dialled members are verified. `tlsAllowedNames` needs a verified certificate, because
+ * anybody can put any name in a self-signed one. T-48
+ */
 export function verifiesServers(settings: TlsSettings): boolean {
   return !settings.tlsInsecureSkipVerify || settings.tlsAllowedNames.length > 0;
 }
@@ -158,7 +161,10 @@ function checkKeyPair({ tlsCertPath, tlsKeyPath }: TlsConfig): void {
     throw new TlsConfigError('tls-key-path is set but tls-cert-path is not; set both');
 }
 
-/** Those of TLS 1.3 are always on, as in Go. For versions below 1.2, OpenSSL needs a lower security level. T-46 */
+/**
+ * The cipher list for OpenSSL. The TLS 1.3 suites are always on, as in Go. For versions below 1.2, OpenSSL needs a
+ * lower security level. T-46
+ */
 function cipherList(
   requested: readonly string[],
   named: readonly string[],

@@ -15,7 +15,7 @@ export function bindUdp(wanted: Address, events: DatagramEvents): Promise<Datagr
     const isIpv6 = at.host.includes(':');
     const socket = createSocket({
       type: isIpv6 ? 'udp6' : 'udp4',
-      // Destinations are IPs. The default lookup would parse each again, and send it a tick later.
+      // Destinations are IPs. The default lookup would parse each IP again, and send the datagram a tick later.
       lookup: (host, _options, found) => found(null, host, isIpv6 ? 6 : 4),
     });
     await new Promise<void>((resolve, reject) => {

@@ -1,6 +1,9 @@
 import { type Frame, INDEX_BYTES, MAX_BODY_BYTES } from './frames.ts';
 
-/** An older packet is not resent: its news may be stale, and an observer must bring none into a cluster. K-65 */
+/**
+ * An older packet is not resent: its content may be stale, and an observer (a read-only member) must not bring stale
+ * data into a cluster. K-65
+ */
 const MAX_AGE_MS = 3000;
 const MAX_PACKETS = 4096;
 
