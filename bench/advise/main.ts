@@ -13,6 +13,7 @@ import {
   overridesOf,
   type Settings,
   settingsWith,
+  valuesOf,
 } from '../../apps/sim/src/studies/advise/knobs.ts';
 import { runModel } from '../../apps/sim/src/studies/advise/model/model.ts';
 import { runCell } from '../../apps/sim/src/studies/sweep/cell.ts';
@@ -105,7 +106,7 @@ function modelled(conditions: Conditions, settings: Settings): readonly number[]
   const length = conditions.nodes > DSKIT_NODES ? 3 : 33;
   return summary(
     Array.from({ length }, (_, i) =>
-      runModel({ conditions, settings, seed: i + 1, window, durationMs }),
+      runModel({ conditions, settings: valuesOf(settings), seed: i + 1, window, durationMs }),
     ),
   );
 }
@@ -168,7 +169,7 @@ function speedOf(heartbeatPeriodMs: number): string {
   const before = process.cpuUsage();
   runModel({
     conditions,
-    settings: DEFAULT_SETTINGS,
+    settings: valuesOf(DEFAULT_SETTINGS),
     seed: 1,
     window: { fromMs: 0, untilMs: durationMs },
     durationMs,

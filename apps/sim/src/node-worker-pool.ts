@@ -41,27 +41,77 @@ export async function* runOnWorkers<Job, Result>(
   jobs: readonly Job[],
   options: WorkerPoolOptions<Job>,
 ): AsyncGenerator<readonly [Job, Result]> {
-  const { script, workerData } = options;
-  const length = Math.min(options.workers, jobs.length);
-  const workers = Array.from({ length }, () => new Worker(script, { workerData }));
+  await using pool = new WorkerPool<Job, Result>(options);
   const results = new Mailbox<readonly [Job, Result]>({ capacity: Math.max(1, jobs.length) });
   const queue = jobs.values();
-  const feed = async (worker: Worker): Promise<void> => {
-    for (const job of queue) results.push([job, await resultOf(job, worker, options)]);
+  const feed = async (): Promise<void> => {
+    for (const job of queue) results.push([job, await pool.run(job)]);
   };
   using _aborted = onAbort(options.signal, () => results.close());
-  Promise.all(workers.map(feed)).then(
+  Promise.all(Array.from({ length: options.workers }, feed)).then(
     () => results.close(),
     (error: unknown) => results.fail(error),
   );
-  try {
-    yield* results;
-  } finally {
-    await Promise.all(workers.map((worker) => worker.terminate()));
+  yield* results;
+}
+
+/** Worker threads for jobs that are not all known at the start. A thread starts when a job needs it. */
+export class WorkerPool<Job, Result> implements AsyncDisposable {
+  readonly #options: Omit<WorkerPoolOptions<Job>, 'signal'>;
+  readonly #workers: Worker[] = [];
+  /** `undefined` stands for a thread that is yet to start, as in place of one that has failed. */
+  readonly #idle: (Worker | undefined)[];
+  readonly #waiting: ((worker: Worker | undefined) => void)[] = [];
+
+  constructor(options: Omit<WorkerPoolOptions<Job>, 'signal'>) {
+    this.#options = options;
+    this.#idle = Array.from({ length: options.workers }, () => undefined);
+  }
+
+  /** Jobs start in the order of the calls. @throws as {@link runOnWorkers} */
+  async run(job: Job): Promise<Result> {
+    const free =
+      this.#idle.length > 0
+        ? this.#idle.pop()
+        : await new Promise<Worker | undefined>((resolve) => this.#waiting.push(resolve));
+    const worker = free ?? this.#start();
+    let reusable: Worker | undefined;
+    try {
+      const result = await resultOf<Job, Result>(job, worker, this.#options);
+      reusable = worker;
+      return result;
+    } finally {
+      const next = this.#waiting.shift();
+      if (next === undefined) this.#idle.push(reusable);
+      else next(reusable);
+    }
+  }
+
+  /** Ends the threads. Jobs that have not finished never settle. */
+  async [Symbol.asyncDispose](): Promise<void> {
+    this.#idle.length = 0;
+    this.#waiting.length = 0;
+    await Promise.all(
+      this.#workers.map((worker) =>
+        worker.removeAllListeners('message').off('exit', onExit).terminate(),
+      ),
+    );
+  }
+
+  #start(): Worker {
+    const { script, workerData } = this.#options;
+    const worker = new Worker(script, { workerData }).on('exit', onExit);
+    this.#workers.push(worker);
+    return worker;
   }
 }
 
-/** Makes this worker thread answer the jobs of {@link runOnWorkers}. Jobs and results are plain data. */
+/** A user's module can call `process.exit()`, which ends only its thread. */
+function onExit(this: Worker, code: number): void {
+  this.emit('error', `exit code ${code}`);
+}
+
+/** Makes this worker thread answer the jobs of a {@link WorkerPool}. Jobs and results are plain data. */
 export function serveJobs<Job, Result>(
   run: (job: Job, onProgress: (nowMs: number) => void) => Promise<Result>,
 ): void {

@@ -62,6 +62,7 @@ export const adviseFlags: FlagTable = {
     value: 'N',
     help: 'Runs for each setting. Default: 1 to 5, and at least 3 for those advised.',
   },
+  workers: { value: 'N', help: 'Parallel runs. Default: one for each CPU core, from 20 nodes on.' },
   json: { value: 'FILE', help: 'Write all measurements as JSON.' },
 };
 

@@ -19,7 +19,11 @@ import type { Command } from './command.ts';
 import { Flags } from './flags.ts';
 import { knownCluster } from './node-advise-sources.ts';
 import { commit } from './node-commit.ts';
+import { workersOf } from './node-workers.ts';
 import { writeOutput } from './output.ts';
+
+/** In smaller clusters, all runs take less time than threads need to start and to compile the model. */
+const LEAST_PARALLEL_NODES = 20;
 
 /** `ml-sim advise`: recommends values of the four gossip knobs for a cluster. */
 export const adviseCommand: Command = {
@@ -36,6 +40,7 @@ export const adviseCommand: Command = {
     const known = await knownCluster(flags);
     const given = adviseArguments(flags, known);
     const { conditions, current } = given;
+    const workers = workersOf(flags, conditions.nodes < LEAST_PARALLEL_NODES ? 1 : undefined);
     const plan = planFor(conditions, current, given.seeds);
     const revision = commit(context.env);
     if (context.showsProgress) context.stderr(`trying ${plan.settings.length} settings…\n`);
@@ -44,7 +49,7 @@ export const adviseCommand: Command = {
       heartbeatPeriodMs: conditions.heartbeatPeriodMs,
       current,
     };
-    const measure = modelMeasure(conditions, plan, context.signal);
+    await using measure = modelMeasure(conditions, plan, context.signal, workers);
     const found = await search(plan, limits, measure);
     const advice = choose(found.rows, limits);
     const single =

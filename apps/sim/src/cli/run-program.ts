@@ -1,6 +1,4 @@
 import { parse } from 'node:path';
-import { pathToFileURL } from 'node:url';
-import { errorMessage } from '@ml/runtime';
 import { SimUsageError } from '../errors.ts';
 import { FILE_VERSIONS } from '../file-version.ts';
 import { counted, jsonText, seconds } from '../format.ts';
@@ -8,19 +6,21 @@ import { programHtml } from '../report/program-html.ts';
 import { progressBar } from '../report/progress.ts';
 import { given } from '../scenario/program/steps.ts';
 import { shellWord } from '../shell-word.ts';
-import { type CheckedRun, type FinalCheck, runAndCheck } from '../swarm/program/checks.ts';
+import { type CheckedRun, runAndCheck } from '../swarm/program/checks.ts';
 import { Explorer, parseReplay, replayText } from '../swarm/program/explore.ts';
+import { Lookahead } from '../swarm/program/node-lookahead.ts';
+import { ownChecks } from '../swarm/program/node-own-checks.ts';
 import { controlCheck, lastExcusedMs, type Setup, withReruns } from '../swarm/program/reruns.ts';
 import { defaultSchedule } from '../swarm/program/schedule.ts';
+import { notesOf, type SeedNotes } from '../swarm/program/seed-notes.ts';
 import { live, stepLines } from '../swarm/program/steps.ts';
-import { programPath } from '../world/program/modules/node-program.ts';
 import { MAX_REPLICAS, type SimulateOptions } from '../world/program/options.ts';
 import type { TrafficRecord } from '../world/program/record.ts';
-import { refusalText } from '../world/program/refusal-text.ts';
 import { firstDifference, release, type Simulation } from '../world/program/simulation.ts';
 import type { CommandContext } from './command.ts';
 import type { Flags, FlagTable } from './flags.ts';
 import { LiveOutput } from './live-output.ts';
+import { workersOf } from './node-workers.ts';
 import { writeOutput } from './output.ts';
 import { followRun } from './program-progress.ts';
 import { trafficArguments, trafficFlags } from './traffic-arguments.ts';
@@ -75,6 +75,10 @@ export const programFlags: FlagTable = {
     value: 'N',
     help: 'Program: try N random fault schedules, and shrink the first that fails.',
   },
+  workers: {
+    value: 'N',
+    help: 'Program: with --seeds, parallel runs. Default: one for each CPU core.',
+  },
   replay: {
     value: 'SEED:STEPS',
     help: 'Program: replay the fault schedule that a search has printed.',
@@ -104,6 +108,8 @@ export async function runProgram(
   if (flags.has('no-repeat') && (flags.has('repeat') || flags.text('seeds') === undefined)) {
     throw new SimUsageError('--no-repeat belongs with --seeds, and without --repeat');
   }
+  if (flags.text('workers') !== undefined && flags.text('seeds') === undefined)
+    throw new SimUsageError('--workers belongs with --seeds');
   output.line(`Simulating ${program} on ${counted(options.replicas ?? 0, 'replica')}`);
   const found = isRandom
     ? await runRandom({ options, plan }, flags, context, output)
@@ -214,6 +220,10 @@ async function runRandom(
   let hasFailed = false;
   /** Of all seeds, since only the last one is reported. */
   const undecided = new Map<string, string>();
+  const keep = (notes: SeedNotes): void => {
+    excusedUntilMs = Math.max(excusedUntilMs, notes.excusedUntilMs);
+    for (const [text, warning] of notes.undecided) undecided.set(text, warning);
+  };
   const firstSeed = options.seed ?? 1;
   const explorer = new Explorer({ seeds, firstSeed }, async (trial) => {
     const stage = hasFailed
@@ -228,15 +238,19 @@ async function runRandom(
       stopsAtFailure: true,
     });
     runs[0] = run;
-    excusedUntilMs = Math.max(excusedUntilMs, lastExcusedMs(run));
+    keep(notesOf(run, trial.seed));
     const failed = run.checks.find(({ held }) => !held);
-    for (const each of run.sim.journal.refusals) {
-      if (each.undecided) undecided.set(each.text, `With seed ${trial.seed}: ${refusalText(each)}`);
-    }
     if (failed === undefined) return;
     if (!hasFailed) output.line(`Seed ${trial.seed} fails the check "${failed.text}"`);
     hasFailed = true;
     throw new Error(`${failed.text}: ${failed.detail}`);
+  });
+  const { own, onProgress, ...data } = plan;
+  const setup = { options, plan: data, check: flags.text('check') };
+  await using lookahead = new Lookahead(explorer.seeds.slice(1), setup, workersOf(flags) - 1);
+  const rest = lookahead.remaining((passed) => {
+    keep(passed);
+    for (const [stream, chunk] of passed.output) process[stream].write(chunk);
   });
   const repeats = replay === undefined ? !flags.has('no-repeat') : flags.has('repeat');
   const first = replay ?? explorer.whole(explorer.seeds[0] ?? 1);
@@ -244,7 +258,8 @@ async function runRandom(
     ? await explorer.runTwice(first)
     : { found: await explorer.run(first) };
   const isOver = replay !== undefined || difference !== undefined;
-  const failure = isOver ? first : await explorer.searchAfterFirst(found);
+  if (isOver || found !== undefined) await lookahead[Symbol.asyncDispose]();
+  const failure = isOver ? first : await explorer.searchAfterFirst(found, rest);
   if (!isOver && failure !== undefined) await explorer.run(failure);
   output.clear();
   if (failure === undefined) context.stdout(`All ${seeds} seeds passed. The last one:\n`);
@@ -300,18 +315,9 @@ function pairs(flags: Flags, flag: string): Record<string, string> {
   );
 }
 
-async function ownChecks(file: string | undefined): Promise<readonly FinalCheck[]> {
-  if (file === undefined) return [];
-  const module = await import(pathToFileURL(programPath(file)).href).catch((cause: unknown) => {
-    throw new SimUsageError(`--check: cannot load ${file}: ${errorMessage(cause)}`, { cause });
-  });
-  if (typeof module.default === 'function') return [{ text: file, run: module.default }];
-  throw new SimUsageError(`--check: ${file} must export a function as its default`);
-}
-
 /** The flags that a replay needs again. */
 function repeated(flags: Flags): readonly string[] {
-  const selecting = ['seeds', 'replay', 'repeat', 'no-repeat'];
+  const selecting = ['seeds', 'replay', 'repeat', 'no-repeat', 'workers'];
   const names = ['nodes', 'strict', ...Object.keys(programFlags)].filter(
     (name) => !selecting.includes(name),
   );

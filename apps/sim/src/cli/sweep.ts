@@ -1,4 +1,3 @@
-import { availableParallelism } from 'node:os';
 import { SimUsageError } from '../errors.ts';
 import { scenarioFile } from '../scenario/node-files.ts';
 import { namesProduct } from '../scenario/product/read.ts';
@@ -26,6 +25,7 @@ import type { Command } from './command.ts';
 import { Flags, type FlagTable } from './flags.ts';
 import { LiveOutput } from './live-output.ts';
 import { commit } from './node-commit.ts';
+import { workersOf } from './node-workers.ts';
 import { writeOutput } from './output.ts';
 
 const flagTable: FlagTable = {
@@ -148,7 +148,7 @@ function sweepArguments(argv: readonly string[]): SweepArguments {
     scenario: { source, yaml, overrides },
     varied,
     seeds: Array.from({ length: count }, (_, index) => first + index),
-    workers: flags.number('workers', { least: 1, most: 256 }) ?? availableParallelism(),
+    workers: workersOf(flags),
     isStrict: flags.has('strict'),
     json: flags.text('json'),
     html: flags.text('html'),

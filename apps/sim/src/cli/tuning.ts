@@ -1,4 +1,3 @@
-import { availableParallelism } from 'node:os';
 import { dirname, join } from 'node:path';
 import { defaultsOf } from '@ml/config/internal';
 import { SimUsageError } from '../errors.ts';
@@ -10,6 +9,7 @@ import { simSection } from '../world/servers/config.ts';
 import type { Command } from './command.ts';
 import { Flags, type FlagTable } from './flags.ts';
 import { LiveOutput } from './live-output.ts';
+import { workersOf } from './node-workers.ts';
 import { makeFolder, writeOutput } from './output.ts';
 
 const flagTable: FlagTable = {
@@ -88,7 +88,7 @@ function tuningArguments(argv: readonly string[]): {
       grafana: false,
     },
     seeds,
-    workers: flags.number('workers', { least: 1, most: 256 }) ?? availableParallelism(),
+    workers: workersOf(flags),
     command: ['ml-sim tuning --out bench/results/tuning.md', ...more].join(' '),
   };
 }

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { DSKIT_ERROR } from '../../src/studies/advise/advice-text.ts';
 import { expectedOldestMs } from '../../src/studies/advise/expected-age.ts';
-import { DEFAULT_SETTINGS, settingsWith } from '../../src/studies/advise/knobs.ts';
+import { DEFAULT_SETTINGS, settingsWith, valuesOf } from '../../src/studies/advise/knobs.ts';
 import { missProbability } from '../../src/studies/advise/miss-probability.ts';
 import { runModel } from '../../src/studies/advise/model/model.ts';
 import { modelMeasure } from '../../src/studies/advise/model-settings.ts';
@@ -21,7 +21,7 @@ test.each([
   const window = { fromMs: 3000, untilMs };
   const { late, propagation } = runModel({
     conditions,
-    settings,
+    settings: valuesOf(settings),
     seed: 1,
     window,
     durationMs: untilMs + 20_000,

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { clusterScenario } from '../../src/studies/advise/conditions.ts';
-import { DEFAULT_SETTINGS } from '../../src/studies/advise/knobs.ts';
+import { DEFAULT_SETTINGS, valuesOf } from '../../src/studies/advise/knobs.ts';
 import { summarize } from '../../src/studies/advise/measure.ts';
 import { runModel } from '../../src/studies/advise/model/model.ts';
 import { runCell } from '../../src/studies/sweep/cell.ts';
@@ -35,7 +35,7 @@ test.each([0, 0.02])(
     const model = summarize(
       DEFAULT_SETTINGS,
       seeds.map((seed) =>
-        runModel({ conditions, settings: DEFAULT_SETTINGS, seed, window, durationMs }),
+        runModel({ conditions, settings: valuesOf(DEFAULT_SETTINGS), seed, window, durationMs }),
       ),
     );
     for (const figure of ['p50Ms', 'p99Ms', 'bytesS'] as const) {

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { Conditions } from '../../src/studies/advise/conditions.ts';
-import { settingsWith } from '../../src/studies/advise/knobs.ts';
+import { settingsWith, valuesOf } from '../../src/studies/advise/knobs.ts';
 import { runModel } from '../../src/studies/advise/model/model.ts';
 
 const CLUSTER = {
@@ -17,7 +17,7 @@ const CLUSTER = {
 const run = (change: Partial<Conditions> = {}, settings: Record<string, string> = {}, seed = 1) =>
   runModel({
     conditions: { ...CLUSTER, ...change },
-    settings: settingsWith(settings),
+    settings: valuesOf(settingsWith(settings)),
     seed,
     window: { fromMs: 5000, untilMs: 15_000 },
     durationMs: 25_000,

@@ -1,6 +1,7 @@
 import { stringify } from 'yaml';
 import { ms } from '../../format.ts';
-import { type HeartbeatWindow, LATE_MS } from '../sweep/heartbeat-watch.ts';
+import { LATE_MS } from '../late-heartbeat.ts';
+import type { HeartbeatWindow } from '../sweep/heartbeat-watch.ts';
 
 /** The cluster to simulate. Times in milliseconds. */
 export interface Conditions {

@@ -1,8 +1,9 @@
-import { LATE_MS } from '../sweep/heartbeat-watch.ts';
+import { LATE_MS } from '../late-heartbeat.ts';
 import type { Conditions } from './conditions.ts';
-import { type Settings, scaledPushPullMs } from './knobs.ts';
+import { type Settings, valuesOf } from './knobs.ts';
 import type { Measured } from './measure.ts';
 import { missProbability } from './miss-probability.ts';
+import { scaledPushPullMs } from './model/model.ts';
 
 /** The expected age is the largest that any member sees in this time. */
 const HORIZON_MS = 3_600_000;
@@ -40,7 +41,7 @@ function longestOverdueMs(conditions: Conditions, settings: Settings, seenMiss: 
   const { nodes, instances = nodes, heartbeatPeriodMs: periodMs } = conditions;
   const miss = Math.max(missProbability(conditions, settings), seenMiss);
   const deliveries = (instances * (nodes - 1) * HORIZON_MS) / periodMs;
-  const pushPullMs = scaledPushPullMs(settings, nodes) || Number.POSITIVE_INFINITY;
+  const pushPullMs = scaledPushPullMs(valuesOf(settings), nodes) || Number.POSITIVE_INFINITY;
   // The member's own push/pull comes at a fixed interval, and those of others reach it at random.
   const unrepaired = (ms: number): number =>
     Math.max(0, 1 - ms / pushPullMs) * Math.exp(-ms / pushPullMs);

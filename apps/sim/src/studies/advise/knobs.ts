@@ -61,12 +61,6 @@ export function settingsOf({
   return [durationText(intervalMs), `${fanout}`, durationText(pushPullMs), `${retransmitFactor}`];
 }
 
-/** The time between a member's push/pulls, which grows above 32 members. G-9 */
-export function scaledPushPullMs(settings: Settings, nodes: number): number {
-  const doublings = Math.max(0, Math.ceil(Math.log2(nodes / 32)));
-  return valuesOf(settings).pushPullMs * (doublings + 1);
-}
-
 function durationText(ms: number): string {
   if (ms > 0 && ms % 60_000 === 0) return `${ms / 60_000}m`;
   return ms % 1000 === 0 ? `${ms / 1000}s` : `${ms}ms`;

@@ -3,8 +3,12 @@ import type { Settings } from './knobs.ts';
 import type { SeriesResult } from './measure-settings.ts';
 import type { Plan } from './plan.ts';
 
-/** Measures settings with the seeds from 1 to `seeds`. */
-export type Measure = (settings: readonly Settings[], seeds: number) => Promise<SeriesResult>;
+/** Measures settings with the seeds from 1 to `seeds`. Idle threads can start on `likelyNext`, which the caller may ask for next. */
+export type Measure = (
+  settings: readonly Settings[],
+  seeds: number,
+  likelyNext?: readonly Settings[],
+) => Promise<SeriesResult>;
 
 /**
  * Screens all settings of a plan with few seeds, then measures the current settings and the leader with more. A leader that was

@@ -27,8 +27,8 @@ export async function trySingleFlags(
   const isCheaper = (row: Measured): boolean =>
     row.bytesS < (cheapest?.bytesS ?? Number.POSITIVE_INFINITY);
   for (const ladder of [...planned.map((one) => [one]), ...laddersFrom(limits.current)]) {
-    for (const settings of ladder) {
-      let [row] = (await measure([settings], plan.seeds)).rows;
+    for (const [step, settings] of ladder.entries()) {
+      let [row] = (await measure([settings], plan.seeds, ladder.slice(step + 1))).rows;
       // One seed can be lucky.
       if (row && meets(row) && isCheaper(row))
         [row] = (await measure([settings], plan.finalSeeds)).rows;

@@ -4,6 +4,7 @@ import { Histogram, type HistogramSummary } from '../../checks/histogram.ts';
 import type { SimCluster } from '../../world/servers/cluster.ts';
 import type { SimNode } from '../../world/servers/member.ts';
 import type { NodeTraffic } from '../../world/servers/traced-transport.ts';
+import { LATE_MS } from '../late-heartbeat.ts';
 
 /** The part of a run in which heartbeats are measured, in virtual milliseconds. */
 export interface HeartbeatWindow {
@@ -41,12 +42,6 @@ export interface TrafficRates {
   /** Streams that were dialled, for push/pulls for example. */
   readonly dialsS: number;
 }
-
-/**
- * Gossip takes a second or two. A heartbeat that takes longer was missed by gossip, and came with a push/pull or the
- * next one.
- */
-export const LATE_MS = 5000;
 
 interface Heartbeat {
   readonly stampS: number;

@@ -6,7 +6,7 @@ import { changeText } from '../advise/compare.ts';
 import { CPU_MODEL } from '../advise/cpu-model.ts';
 import { type Knob, nameOf } from '../advise/knobs.ts';
 import { type Measured, missedText } from '../advise/measure.ts';
-import { LATE_MS } from '../sweep/heartbeat-watch.ts';
+import { LATE_MS } from '../late-heartbeat.ts';
 import { directionOf, type Ladder, type Ladders } from './ladders.ts';
 
 /** A page and its charts. */

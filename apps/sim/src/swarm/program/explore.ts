@@ -93,10 +93,20 @@ export class Explorer {
     return { seed, kept: Array.from({ length }, (_, at) => at + 1) };
   }
 
-  /** The first seed that fails, with so few steps that none can be left out. `first` is the outcome of the first seed. */
-  async searchAfterFirst(first: Counterexample | undefined): Promise<Counterexample | undefined> {
+  /**
+   * The first seed that fails, with so few steps that none can be left out.
+   * @param first the outcome of the first seed
+   * @param rest the further seeds, in their order. Those that are known to pass can be left out.
+   */
+  async searchAfterFirst(
+    first: Counterexample | undefined,
+    rest: Iterable<number> | AsyncIterable<number> = this.seeds.slice(1),
+  ): Promise<Counterexample | undefined> {
     let found = first;
-    for (const seed of this.seeds.slice(1)) found ??= await this.run(this.whole(seed));
+    for await (const seed of found === undefined ? rest : []) {
+      found = await this.run(this.whole(seed));
+      if (found !== undefined) break;
+    }
     return found && (await this.shrink(found));
   }
 

@@ -1,5 +1,6 @@
 import { Histogram } from '../../../checks/histogram.ts';
-import { type HeartbeatWindow, LATE_MS } from '../../sweep/heartbeat-watch.ts';
+import { LATE_MS } from '../../late-heartbeat.ts';
+import type { HeartbeatWindow } from '../../sweep/heartbeat-watch.ts';
 import type { Conditions } from '../conditions.ts';
 import type { Uniform } from './network.ts';
 

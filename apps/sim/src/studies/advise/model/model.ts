@@ -1,7 +1,7 @@
 import { seededRandom } from '@ml/runtime';
 import type { HeartbeatFigures, HeartbeatWindow } from '../../sweep/heartbeat-watch.ts';
 import type { Conditions } from '../conditions.ts';
-import { type Settings, scaledPushPullMs, valuesOf } from '../knobs.ts';
+import type { SettingValues } from '../knobs.ts';
 import { EventQueue } from './event-queue.ts';
 import { Heartbeats } from './heartbeats.ts';
 import { ModelNetwork, type Uniform } from './network.ts';
@@ -22,7 +22,7 @@ const [HEARTBEAT, ROUND, PROBE, PUSH_PULL, ARRIVAL] = [0, 1, 2, 3, 4];
 /** One run of the model. Times are in virtual milliseconds. */
 export interface ModelRun {
   readonly conditions: Conditions;
-  readonly settings: Settings;
+  readonly settings: SettingValues;
   readonly seed: number;
   readonly window: HeartbeatWindow;
   readonly durationMs: number;
@@ -50,6 +50,12 @@ export function runModel(run: ModelRun): ModelFigures {
   return new GossipModel(run).run();
 }
 
+/** The time between a member's push/pulls, which grows above 32 members. G-9 */
+export function scaledPushPullMs({ pushPullMs }: SettingValues, nodes: number): number {
+  const doublings = Math.max(0, Math.ceil(Math.log2(nodes / 32)));
+  return pushPullMs * (doublings + 1);
+}
+
 class GossipModel {
   readonly #run: ModelRun;
   readonly #members: number;
@@ -75,7 +81,7 @@ class GossipModel {
   constructor(run: ModelRun) {
     const { conditions, settings, seed, window } = run;
     const { nodes } = conditions;
-    const { intervalMs, fanout, retransmitFactor } = valuesOf(settings);
+    const { intervalMs, fanout, retransmitFactor } = settings;
     const random = seededRandom(seed);
     this.#run = run;
     this.#members = nodes;
