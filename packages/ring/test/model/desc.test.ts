@@ -160,6 +160,24 @@ describe('sharing', () => {
     );
   });
 
+  test.each([1, 20, 32, 33, 34, 80])(
+    'a token stays with its holder after %i joins without a lookup',
+    (count) => {
+      const join = (ring, id, tokens) => {
+        const entry = InstanceDesc.of({ id, heartbeatUnixS: 5, tokens: Tokens.of(tokens) });
+        return ring.merge(RingDesc.of([entry]), options).value;
+      };
+      const joined = Array.from({ length: count }, (_, at) => 1000 + at);
+      for (const taken of [21, joined[0], joined.at(-1)]) {
+        const before = joined.reduce((ring, token) => join(ring, `a-${token}`, [token]), many);
+        const after = join(before, 'z', [taken, 5000]);
+        expect([...after.get('z').tokens]).toEqual([5000]);
+        for (const ring of [after, before])
+          expect(ring.tokenIndex).toEqual(RingDesc.of(ring.instances).tokenIndex);
+      }
+    },
+  );
+
   test('setting, deleting and filtering agree with a plain map', () => {
     const step = fc.record({
       id: fc.constantFrom('a', 'b', 'c', 'é', '\uff61', '😀'),
