@@ -44,15 +44,16 @@ export class PushPuller {
     if (intervalMs > 0) this.#schedule(now + (stagger ? random.int(intervalMs) : 0));
   }
 
-  /** The full state of this member. `join`: the push/pull was started to join a cluster. */
-  localState(join: boolean, userState?: Uint8Array): PushPull {
+  /** The full state of this member. `join`: the push/pull was started to join a cluster. A greeting has only this member's record. */
+  localState(join: boolean, userState?: Uint8Array, isGreeting = false): PushPull {
     const { members, delegates, ask } = this.#context;
+    const { ownEntry } = this.#membership;
     const { delegate } = delegates;
     const none = new Uint8Array(0);
     return {
       type: 'pushPull',
       join,
-      records: members.all().map(recordOf),
+      records: (isGreeting && ownEntry ? [ownEntry] : members.all()).map(recordOf),
       userState: userState ?? ask('localState', none, () => delegate?.localState(join) ?? none),
     };
   }
@@ -112,7 +113,8 @@ export class PushPuller {
 
   #refusal(records: readonly PushPullRecord[], join: boolean): MergeRefusal | undefined {
     const { delegates, members, ask } = this.#context;
-    const mismatch = versionMismatch([...records, ...members.all().map(recordOf)]);
+    // A state without records, as the answer to a greeting, cannot make two clusters one.
+    const mismatch = records.length > 0 ? versionMismatch(records, members.all()) : undefined;
     if (mismatch !== undefined) return { by: 'protocol_versions', text: mismatch };
     const { merge } = delegates;
     if (!join || merge === undefined) return undefined;
@@ -184,16 +186,23 @@ const PROTOCOLS = [
  * Returns an error message if a member speaks a version that not all live members understand. Members that do not
  * understand each other must not become one cluster. G-6
  */
-function versionMismatch(records: readonly PushPullRecord[]): string | undefined {
+function versionMismatch(
+  records: readonly PushPullRecord[],
+  members: readonly MemberEntry[],
+): string | undefined {
+  const all = [...records, ...members.map(({ identity }) => identity)];
+  const alive = [
+    ...records.filter(({ state }) => state === NODE_STATE.alive),
+    ...members.filter(({ state }) => state === 'alive').map(({ identity }) => identity),
+  ];
   for (const { protocol, min, max, current } of PROTOCOLS) {
     let lowest = 0;
     let highest = 255;
-    for (const { state, versions } of records) {
-      if (state !== NODE_STATE.alive) continue;
+    for (const { versions } of alive) {
       lowest = Math.max(lowest, versions[min] ?? 0);
       highest = Math.min(highest, versions[max] ?? 0);
     }
-    for (const { name, versions } of records) {
+    for (const { name, versions } of all) {
       const version = versions[current] ?? 0;
       if (version >= lowest && version <= highest) continue;
       return `${JSON.stringify(name)} speaks ${protocol} version ${version}, but all live members understand only ${lowest} to ${highest}`;

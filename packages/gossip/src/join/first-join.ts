@@ -46,10 +46,11 @@ export class FirstJoin {
   /** @throws what the exchanges throw */
   async join(to: Address, exchanges: SeedExchanges): Promise<void> {
     const { isOwn, joinKnownSeed } = this.#options;
-    const address = formatAddress(to);
-    const seed = this.#memberAt(address);
+    const [known, another] = exchanges.members;
+    // After a restart, it can be uncertain who runs at the address.
+    const seed = another === undefined && known?.state === 'alive' ? known : undefined;
     if (joinKnownSeed && seed && this.#completeAnswers > 0 && !this.#isMergingClusters) {
-      if (isOwn?.(address)) return;
+      if (isOwn?.(formatAddress(to))) return;
       const fullStates = this.#completeAnswers + this.#fullStatesInFlight;
       if (fullStates >= FULL_STATES || this.#copiedBytes >= ENOUGH_BYTES)
         return await joinKnownSeed(seed, exchanges);
@@ -60,13 +61,5 @@ export class FirstJoin {
     } finally {
       this.#fullStatesInFlight -= 1;
     }
-  }
-
-  /** Undefined if it is uncertain who runs at the address, as after a restart. */
-  #memberAt(address: string): Member | undefined {
-    const [member, another] = this.#options
-      .members()
-      .filter((one) => formatAddress(one.address) === address);
-    return another === undefined && member?.state === 'alive' ? member : undefined;
   }
 }

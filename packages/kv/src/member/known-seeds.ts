@@ -4,7 +4,7 @@ import { BoundedMap } from '@ml/runtime/internal';
 import type { KeyValuePair } from '../codecs/key-value-pair.ts';
 import { MAX_KEY_BYTES } from '../store/key.ts';
 import type { KvStore } from '../store/store.ts';
-import { SUMMARY_REQUEST } from '../sync/digest-exchange.ts';
+import { summaryRequest } from '../sync/digest-exchange.ts';
 import { Digests } from '../sync/digests.ts';
 import { type DigestMessage, decodeDigestMessage, isSyncMessage } from '../sync/messages.ts';
 import { understandsSync } from '../sync/protocol.ts';
@@ -50,7 +50,8 @@ export class KnownSeeds {
 
   /** @throws what the exchanges throw */
   async join(seed: Member, exchanges: SeedExchanges): Promise<void> {
-    const answer = understandsSync(seed) ? await exchanges.greet(SUMMARY_REQUEST) : undefined;
+    const request = summaryRequest(this.#exhaustedCodecs());
+    const answer = understandsSync(seed) ? await exchanges.greet(request) : undefined;
     const summary = answer && isSyncMessage(answer) ? decodeDigestMessage(answer) : undefined;
     // A seed whose digests would omit some of its values names no codec.
     if (!summary?.codecs.size || this.#lacksPartOf(summary)) return await exchanges.pushPull();
@@ -72,11 +73,17 @@ export class KnownSeeds {
   }
 
   #codecsToRepair({ codecs }: DigestMessage): readonly string[] {
-    const ours = this.#digests.byCodec();
+    const exhausted = this.#exhaustedCodecs();
+    const ours = this.#digests.byCodec(exhausted);
     const differs = (id: string): boolean => codecs.has(id) && codecs.get(id) !== ours.get(id);
-    const mayRepair = (id: string): boolean =>
-      this.#ownCodecs?.has(id) === true || (this.#repairs.get(id) ?? 0) < MAX_REPAIRS;
-    return [...ours.keys()].filter((id) => differs(id) && mayRepair(id));
+    return [...ours.keys()].filter((id) => differs(id) && !exhausted.includes(id));
+  }
+
+  /** The codecs that get no more repairs. Neither side computes their digests, which change with every join of a ring. */
+  #exhaustedCodecs(): readonly string[] {
+    return [...this.#repairs]
+      .filter(([id, repairs]) => repairs >= MAX_REPAIRS && !this.#ownCodecs?.has(id))
+      .map(([id]) => id);
   }
 
   #storedCodecs(): readonly string[] {

@@ -1,4 +1,4 @@
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { jsonLww } from '../../src/index.ts';
 import { mapCodec, put, seen, TestCluster } from '../support/cluster.ts';
 import { memoryFile } from '../support/memory-file.ts';
@@ -70,6 +70,23 @@ test('a large store is copied once', async () => {
 
 test('writes in flight add at most two push/pulls', async () => {
   expect((await copiesOfJoin(10, { isWriting: true })).streams).toBeLessThanOrEqual(9);
+});
+
+test('seeds send a newcomer no heartbeats, and compute no digest that it has stopped comparing', async () => {
+  const heartbeats = { of: vi.fn(() => []), raise: () => ({ missing: [] }), select: (all) => all };
+  const codec = { ...mapCodec, canonical: vi.fn(mapCodec.canonical), heartbeats };
+  const options = {
+    codecs: [codec],
+    gossip: { gossipNodes: 0, probeIntervalMs: 0, retransmitFactor: 1 },
+  };
+  const cluster = new TestCluster();
+  const nodes = await group(cluster, Array(20).fill(options));
+  for (const node of nodes) await cluster.settle(put(cluster, node, 'key', node.ip, 1));
+  vi.clearAllMocks();
+  const [newcomer] = await add(cluster, options);
+  expect(await cluster.settle(newcomer.kv.joined())).toBe(21);
+  expect(codec.canonical.mock.calls.length).toBeLessThan(10);
+  expect(heartbeats.of.mock.calls.length).toBeLessThan(10);
 });
 
 test.each([{ syncMessages: false }, { gossip: { newsAtOnce: false } }])(
