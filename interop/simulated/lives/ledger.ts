@@ -36,6 +36,7 @@ export const UNDECIDABLE = {
   unseen:
     'a write stays because the side that deleted its key never saw it, and has forgotten the delete',
   outnumbered: 'blocked pods outnumber the old ones, and no Service lists the ready pods',
+  hungHolders: 'every holder hangs until it is declared dead, and the seeds hold no values',
 } as const;
 
 export interface Verdict {

@@ -177,6 +177,7 @@ class Life implements Record<Step, () => unknown> {
     const held = world.network.pause(pod.ip);
     const forMs = world.random.int(60_000);
     pod.runtime.pause();
+    pod.pausedAtMs = world.now;
     world.trace(`${pod.name} hangs for ${forMs} ms`);
     world.fault(forMs, () => {
       if (pod.state !== 'gone') pod.runtime.resume();

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { ROOT } from '../../../tools/packaging/workspace.ts';
 import { builtRelease, PREVIOUS_RELEASE } from '../../harness/releases.ts';
-import { RULES } from './ledger.ts';
+import { RULES, UNDECIDABLE } from './ledger.ts';
 import { loadLibrary } from './library.ts';
 import { live } from './life.ts';
 import { setupOf } from './setup.ts';
@@ -28,6 +28,11 @@ test.each(process.env.ML_SAMPLE ? SAMPLE : [...SEEDS])(
     expect(operations).toBeGreaterThan(20);
   },
 );
+
+test('the only holder hangs behind seeds without values until it is declared dead', async () => {
+  const { violations, undecidable } = await live(library, setupOf(1010));
+  expect([[...violations], undecidable]).toEqual([[], [UNDECIDABLE.hungHolders]]);
+});
 
 describe('the search finds a fault of 0.11.0', async () => {
   const checkout = await builtRelease(RELEASE_0_11_0);
@@ -73,4 +78,15 @@ test.each([
   const faulty = { ...library, tested: { ...library.tested, ...fault } };
   const setup = { ...setupOf(2), hasTasks: true, steps: ['stepClock' as const] };
   expect([...(await live(faulty, setup)).violations.keys()]).toContain(rule);
+});
+
+test('the search finds a newcomer that stops waiting for a hung holder before its death', async () => {
+  const prepareMemberlistKv = (options) =>
+    library.tested.prepareMemberlistKv({
+      ...options,
+      gossip: { suspicionMult: 1, suspicionMaxTimeoutMult: 1 },
+    });
+  const faulty = { ...library, tested: { ...library.tested, prepareMemberlistKv } };
+  const { violations } = await live(faulty, setupOf(1010));
+  expect([...violations.keys()]).toContain(`${RULES.absent}, behind seeds without values`);
 });

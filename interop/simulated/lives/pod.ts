@@ -13,6 +13,8 @@ import { PORT, type Process, type Program, type Volume, type World } from './wor
 
 /** The keys of each call of `runPerKey()`. */
 export const TASK_KEYS = 6;
+/** The shortest suspicion with dskit's settings. No member that hangs for less may be declared dead. */
+const SUSPICION_MS = 20_000;
 
 export class Pod implements Process {
   readonly name: string;
@@ -21,6 +23,8 @@ export class Pod implements Process {
   readonly volume: Volume | undefined;
   readonly runtime;
   readonly knows: Knowledge;
+  /** When its last hang began. */
+  pausedAtMs = 0;
   state: Process['state'] = 'starting';
   /** Set when its first read has succeeded. */
   client: Client | undefined;
@@ -157,8 +161,22 @@ export class Pod implements Process {
       world.fault(policy.untilMs - world.now);
       return;
     }
-    for (const operation of common)
-      if (running.some(({ knows }) => knows.has(operation))) this.knows.add(operation);
+    for (const operation of common) {
+      const holders = running.filter(({ knows }) => knows.has(operation));
+      if (holders.some((holder) => !this.#cannotTellFromCrashed(holder))) this.knows.add(operation);
+      else if (holders[0] !== undefined)
+        world.report(this, { rule: UNDECIDABLE.hungHolders, detail: holders[0].name });
+    }
+  }
+
+  /** Whether a pod has hung until this one declared it dead. Only a Service that lists it could still tell that it has not crashed. */
+  #cannotTellFromCrashed({ ip, runtime, pausedAtMs }: Pod): boolean {
+    return (
+      this.#world.setup.join.join() === 'valueless' &&
+      runtime.paused &&
+      this.#world.now - pausedAtMs >= SUSPICION_MS &&
+      this.#kv?.memberlist.members().every(({ address }) => address.host !== ip) === true
+    );
   }
 
   async #task(key: string, signal: AbortSignal): Promise<void> {
