@@ -85,7 +85,9 @@ export const runCommand: Command = {
     if (given.html !== undefined) writeOutput('html', given.html, runHtml(result, command));
     const tookS = (wallMs() - started) / 1000;
     const ratio = result.findings.endMs / 1000 / Math.max(tookS, 0.001);
-    context.stderr(`took ${tookS.toFixed(1)}s, ${ratio.toFixed(0)} times real time\n`);
+    context.stderr(
+      `took ${tookS.toFixed(1)}s, ${ratio < 10 ? Number(ratio.toPrecision(1)) : ratio.toFixed(0)} times real time\n`,
+    );
     const lines = originLines(scenario, given, commit(context.env), result);
     context.stdout(summaryText(result, flags.has('verbose'), { command, lines }));
     if (result.interrupted) return INTERRUPTED;
