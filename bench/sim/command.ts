@@ -1,13 +1,11 @@
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
-import { mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { REPOSITORY_DIR } from '../../interop/harness/paths.ts';
 import { builtRelease } from '../../interop/harness/releases.ts';
 import { printResults } from '../lib/outcome.ts';
 import { spread } from '../lib/pair.ts';
 import { sized } from '../lib/quick.ts';
+import { type CommandCost, costOfRun } from './command-cost.ts';
 
 /** A run of `ml-sim run`. */
 export interface CommandTask {
@@ -20,8 +18,6 @@ const BASELINE = '4f25daee';
 const LEAST_RATIO = 1.3;
 const FIRST_LINE_S = 2;
 const ROUNDS = sized(3, 1);
-/** Preloaded into the command, whose parent cannot read its CPU time. */
-const REPORT_CPU = `process.on('exit', () => require('node:fs').writeFileSync('cpu.json', JSON.stringify(process.cpuUsage())));`;
 /** In a smoke test, replaces the deploys and faults that a program gets by default. */
 const QUICK_SCENARIO = '{ description: A start., program: app.mjs, nodes: 3, duration: 10s }';
 
@@ -66,37 +62,7 @@ export async function benchCommands(tasks: readonly CommandTask[]): Promise<numb
   return misses;
 }
 
-async function measure(
-  { name, sourceFor, replicas }: CommandTask,
-  checkout: string,
-): Promise<{ cpuS: number; firstLineS: number }> {
-  const cwd = mkdtempSync(join(tmpdir(), 'ml-bench-'));
-  try {
-    symlinkSync(join(checkout, 'apps/sim/node_modules'), join(cwd, 'node_modules'));
-    writeFileSync(join(cwd, 'app.mjs'), sourceFor(checkout));
-    writeFileSync(join(cwd, 'cpu.cjs'), REPORT_CPU);
-    writeFileSync(join(cwd, 'quick.yaml'), QUICK_SCENARIO);
-    const command = [
-      join(checkout, 'apps/sim/dist/main.js'),
-      'run',
-      sized('app.mjs', 'quick.yaml'),
-      `--nodes=${replicas}`,
-    ];
-    const startMs = performance.now();
-    const child = spawn(process.execPath, ['--require', './cpu.cjs', ...command], { cwd });
-    let firstLineS = 0;
-    let output = '';
-    for (const stream of [child.stdout, child.stderr]) {
-      stream.on('data', (bytes) => {
-        firstLineS ||= (performance.now() - startMs) / 1000;
-        output += bytes;
-      });
-    }
-    const [code] = await once(child, 'close');
-    if (code !== 0) throw new TypeError(`${name} ended with ${code} in ${checkout}:\n${output}`);
-    const { user, system } = JSON.parse(readFileSync(join(cwd, 'cpu.json'), 'utf8'));
-    return { cpuS: (user + system) / 1e6, firstLineS };
-  } finally {
-    rmSync(cwd, { recursive: true });
-  }
+function measure({ sourceFor, replicas }: CommandTask, checkout: string): Promise<CommandCost> {
+  const files = { 'app.mjs': sourceFor(checkout), 'quick.yaml': QUICK_SCENARIO };
+  return costOfRun([sized('app.mjs', 'quick.yaml'), `--nodes=${replicas}`], files, checkout);
 }

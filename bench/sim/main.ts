@@ -1,6 +1,6 @@
 /**
  * Measures how fast the simulator is, and how large clusters can be: `npx tsx bench/sim/main.ts`, after a build.
- * `--only name` picks runs (`program`, `command`: the node-cron example), `--large` adds those that take hours, and `--profile`
+ * `--only name` picks runs (`program`, `command`: the node-cron example; `scenario`: plain scenarios), `--large` adds those that take hours, and `--profile`
  * prints hot spots and writes no report. The report has the runs of the present code.
  */
 
@@ -12,6 +12,7 @@ import { benchPrograms, PROGRAM_TASKS } from './programs.ts';
 import type { SimRun, SimTask } from './protocol.ts';
 import { writeSimReport } from './report.ts';
 import { keptRun, runTask } from './run-task.ts';
+import { benchScenarios, SCENARIO_TASKS } from './scenarios.ts';
 
 const { values } = parseArgs({
   options: {
@@ -73,6 +74,7 @@ const tasks = sized(values.large ? [...usual, ...large] : usual, tiny);
 const isChosen = ({ name }: { readonly name: string }): boolean => name.includes(values.only);
 let missed = await benchPrograms(PROGRAM_TASKS.filter(isChosen));
 missed += await benchCommands(sized(COMMAND_TASKS, COMMAND_TASKS.slice(0, 1)).filter(isChosen));
+missed += await benchScenarios(SCENARIO_TASKS.filter(isChosen));
 const fresh: SimRun[] = [];
 for (const task of tasks.filter(isChosen)) fresh.push(await runTask(task));
 if (tasks.some(isChosen) && !values.profile) {
