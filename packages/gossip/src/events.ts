@@ -1,6 +1,6 @@
 import type { Address } from '@ml/transport';
 
-/** `suspect`: it has failed a probe, but is not declared dead yet. `left`: it left gracefully. */
+/** `suspect`: the member has failed a probe, but is not declared dead yet. `left`: it left gracefully. */
 export type MemberState = 'alive' | 'suspect' | 'dead' | 'left';
 
 /** The versions of the gossip protocol (`p…`) and of the application's own protocol (`d…`) that a member speaks. */
@@ -31,16 +31,19 @@ export interface Member {
 
 /** Why this member began to suspect another one. */
 export type SuspicionReason =
-  /** It answered no ping of this member: not directly, not through other members, and not over a stream. */
+  /** The member answered no ping of this member: not directly, not through other members, and not over a stream. */
   | 'noAnswer'
-  /** Another member accuses it. */
+  /** Another member has gossiped that it suspects the member. */
   | 'accused'
-  /** It is suspect or dead in the full state of another member. */
+  /** The member is listed as suspect or dead in the full state of another member. */
   | 'pushPull';
 
 /** A false claim by another member about this one, which is alive. */
 export interface Accusation {
-  /** `alive`: the other one uses our name with other data, or repeats what we said before a restart. */
+  /**
+   * The state that is claimed. `alive` means that another member uses our name with other data, or repeats what we
+   * announced before a restart.
+   */
   readonly claim: MemberState;
   readonly incarnation: number;
   /** Name of the member that says so, or its address if it did not give its name. */
@@ -83,8 +86,8 @@ export type MemberEvent =
       readonly type: 'died';
       readonly member: Member;
       /**
-       * Name of the member that declared it dead. This member itself after `declareDead`; undefined at the end of its
-       * own suspicion.
+       * Name of the member that declared it dead. After `declareDead()`, that is this member's name. Undefined if this
+       * member's own suspicion timed out.
        */
       readonly by: string | undefined;
       /** How long this member suspected it, in milliseconds. 0 if it did not. */
@@ -100,18 +103,18 @@ export type MemberEvent =
   /** Two members use one name. `existing` stays, and `other` is ignored. */
   | { readonly type: 'conflicted'; readonly existing: Member; readonly other: Member }
   /**
-   * Others said something wrong about this member, and it has refuted them, unless it is unreachable. `accusation` is
-   * the worst of what they said.
+   * Others have made false claims about this member. It has refuted them, unless it is unreachable. `accusation` is the
+   * claim with the highest incarnation.
    */
   | { readonly type: 'accused'; readonly member: Member; readonly accusation: Accusation }
   /**
-   * No other member can reach this one: it can exchange states with others, but no packet of theirs arrives. The others will
-   * declare it dead. Comes again every 30 s until a packet arrives.
+   * No other member can reach this one: it can exchange states with others, but receives no packets from them. The
+   * others will declare it dead. The event is repeated every 30 s until a packet arrives.
    */
   | {
       readonly type: 'unreachable';
       readonly member: Member;
-      /** The name of the other member that answers at its advertised address, if that is the cause. */
+      /** The name of the other member that answers at this member's advertised address, if that is the cause. */
       readonly holder?: string;
     }
   /** The reader of the events was too slow, and missed `count` events at this place. */

@@ -20,7 +20,7 @@ type Refusal = (why: string, cause?: unknown) => Error;
 /** The last label needs a letter, or a mistyped IP such as `10.0.1` would pass, and the system would complete it. */
 const HOST_NAME = /^(?:[\w-]{1,63}\.)*(?!\d+\.?$|0x)[\w-]{1,63}\.?$/;
 const MAX_NAME_LENGTH = 254;
-/** Longer than the two attempts of the system's resolver. A custom one may never answer. */
+/** Longer than the two attempts of the system's resolver. A custom resolver may never answer. */
 const LOOKUP_LIMIT_MS = 30_000;
 /** How long the IP of a destination is reused, so that a burst costs one lookup. */
 const CACHE_MS = 5000;

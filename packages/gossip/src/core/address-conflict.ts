@@ -5,9 +5,15 @@ import type { MemberEntry } from './member-table.ts';
 import { isGone } from './precedence.ts';
 import type { TimerRow } from './timer-table.ts';
 
-/** Often enough that the heartbeats of a ring stay fresh, although no gossip arrives. */
+/**
+ * The time between pulls from our own address. It is short enough to keep the heartbeats of a ring fresh, although no
+ * gossip reaches this member.
+ */
 const PULL_INTERVAL_MS = 2000;
-/** A forwarded port can still lead to the previous process for a moment. */
+/**
+ * How many pulls must confirm a conflict. One is not enough: a forwarded port can still lead to the previous process
+ * for a moment.
+ */
 const PULLS_TO_CONFIRM = 2;
 
 /**
@@ -48,12 +54,16 @@ export class AddressConflict {
       );
   }
 
-  /** Another member has answered a push/pull, and its state is merged. Go members name no `sender`. */
+  /**
+   * Called when another member has answered a push/pull and its state has been merged. `sender` is undefined for Go
+   * members, whose answers do not name their sender.
+   */
   answered(now: number, from: Address, sender: string | undefined): void {
     const { config, self, timers, emit } = this.#context;
     if (config.reachabilityCheck === false) return;
     const others = this.others();
-    // An earlier process there can be suspect, but the one that answers refutes that.
+    // Prefers an alive member. An earlier process at our address can still be listed as suspect, but a member that
+    // answers there would have refuted the suspicion.
     const other =
       others.find(({ state }) => state === 'alive') ?? others.find(({ state }) => !isGone(state));
     const isFirstListed = this.#listed === undefined && other !== undefined;
@@ -67,10 +77,10 @@ export class AddressConflict {
     });
   }
 
-  /** No other member has answered a push/pull: it has failed, or has led to this member. */
+  /** Called when a push/pull was not answered by another member: it failed, or this member answered it itself. */
   unanswered(to: Address): void {
     if (!isSameAddress(to, this.#context.self.address)) return;
-    // The holder may only be busy, so look again after the next push/pull.
+    // The member that holds our address may only be busy, so check again after the next push/pull.
     if (this.#isContested) this.#listed = undefined;
     this.#pulls = 0;
     this.#isContested = false;

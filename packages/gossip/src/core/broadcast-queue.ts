@@ -18,10 +18,13 @@ export interface Broadcast {
 
 interface Entry {
   readonly broadcast: Broadcast;
-  /** Grows with each message, and is never used twice. In memberlist it can be, and then messages get lost. G-30 */
+  /** Grows with each message, and is never used twice. memberlist can reuse an id, and then loses messages. G-30 */
   readonly id: number;
   transmits: number;
-  /** A newer message has replaced it, or it was dropped by name. It is removed from the list later, together with others. */
+  /**
+   * Whether a newer message has replaced this one, or it was dropped by name. Such entries are removed from the list
+   * later, in a batch.
+   */
   isReplaced: boolean;
 }
 
@@ -35,7 +38,7 @@ export class BroadcastQueue {
   readonly #members: () => number;
   #entries: Entry[] = [];
   readonly #byName = new Map<string, Entry>();
-  /** How many entries are replaced. */
+  /** How many entries of the list are marked `isReplaced`. */
   #replaced = 0;
   #nextId = 0;
 
@@ -79,8 +82,8 @@ export class BroadcastQueue {
   }
 
   /**
-   * Messages for one packet. Each costs its length and `overheadBytes`, all together at most `limitBytes`.
-   * Those shorter than `minBytes` stay queued.
+   * Messages for one packet. Each message costs its length plus `overheadBytes`, and the total is at most `limitBytes`.
+   * Messages shorter than `minBytes` stay queued.
    */
   take(overheadBytes: number, limitBytes: number, minBytes = 0): Uint8Array[] {
     if (this.size === 0) return [];
@@ -98,8 +101,8 @@ export class BroadcastQueue {
   }
 
   /**
-   * Messages that are all sent to each of `copies` members. `accepts` is asked with the length of each, in the order of
-   * sending.
+   * Takes messages that will all be sent to each of `copies` members. `accepts` is called with each message's length,
+   * in sending order, and decides whether the message is taken.
    */
   takeForAll(copies: number, accepts: (length: number) => boolean): Uint8Array[] {
     this.#removeReplaced();
@@ -146,7 +149,10 @@ export class BroadcastQueue {
     entry.broadcast.finished?.();
   }
 
-  /** One by one, a state with thousands of members would take seconds. */
+  /**
+   * Removes all replaced entries in one pass. Removing them one by one would take seconds when a state with thousands
+   * of members is merged.
+   */
   #removeReplaced(): void {
     if (this.#replaced === 0) return;
     this.#entries = this.#entries.filter((entry) => !entry.isReplaced);

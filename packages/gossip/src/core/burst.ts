@@ -2,16 +2,22 @@ import { COMPOUND_PART_OVERHEAD, USER_PART_OVERHEAD } from '../wire/index.ts';
 import type { BroadcastQueue } from './broadcast-queue.ts';
 
 /**
- * What one round sends to one member in packets. Linux's default receive buffer of about 200 KB holds the rounds of two
- * senders, even if the receiver reads nothing meanwhile.
+ * The most packets and bytes that one gossip round sends to one member. Linux's default receive buffer of about 200 KB
+ * holds the rounds of two senders, even if the receiver reads nothing meanwhile.
  */
 const ROUND_PACKETS = 40;
 const ROUND_BYTES = 64 * 1024;
-/** What one round sends to one member on streams. The last message may exceed the bytes. */
+/**
+ * The most streams and stream bytes that one gossip round sends to one member. The last message may exceed the byte
+ * limit.
+ */
 const ROUND_STREAMS = 8;
 const ROUND_STREAM_BYTES = 10 * 1024 * 1024;
 const OVERHEAD_BYTES = COMPOUND_PART_OVERHEAD + USER_PART_OVERHEAD;
-/** With the large packets of TCP, only a closing member sends a burst. That must have room for the longest broadcast. */
+/**
+ * The size of a burst if packets are large, as over TCP. Only a closing member sends such a burst, which must have room
+ * for the longest broadcast (1 MiB).
+ */
 const LAST_ROUND_BYTES = 1024 * 1024 + OVERHEAD_BYTES;
 
 /** The application's messages for a round in which they do not fit in one packet. Each target gets all of them. G-74 */
@@ -28,7 +34,7 @@ export function isBurst(
   membership: BroadcastQueue,
   packetBytes: number,
 ): boolean {
-  // Such a packet carries more than a burst would.
+  // A packet of `ROUND_BYTES` or more carries at least as much as a burst would, so no burst is needed.
   if (packetBytes >= ROUND_BYTES || queues.every((queue) => queue.size === 0)) return false;
   const bytesOf = (queue: BroadcastQueue): number => queue.bytes + queue.size * OVERHEAD_BYTES;
   return queues.reduce((sum, queue) => sum + bytesOf(queue), bytesOf(membership)) > packetBytes;

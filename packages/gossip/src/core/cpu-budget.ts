@@ -2,7 +2,7 @@ import type { Clock } from '@ml/runtime';
 import { RateLimiter } from './rate-limiter.ts';
 
 /**
- * The most time that an address can use at once. One piece of work never counts as more, even if the process was
+ * The most CPU time that an address can use in a burst. One piece of work never counts as more, even if the process was
  * stopped during it.
  */
 const BURST_MS = 1000;
@@ -12,14 +12,15 @@ export const CPU_LIMIT_TEXT =
   'ignoring most messages of an address that took too much CPU time: see -limits.cpu-per-address';
 
 /**
- * The CPU time that each address may use. From an address that has used more, only small packets about members are
- * taken until it has time left again. So expensive messages of one sender do not hold up those of the others. G-57
+ * The CPU time that each address may use. From an address that has used more, only small packets with probes and
+ * membership updates are accepted until it has time left again. So expensive messages of one sender do not hold up
+ * those of the others. G-57
  */
 export class CpuBudget {
   readonly #clock: Clock;
   readonly #limiter: RateLimiter;
 
-  /** `percent` of one processor for each address. */
+  /** Each address may use `percent` percent of one CPU core. */
   constructor(clock: Clock, percent: number) {
     this.#clock = clock;
     this.#limiter = new RateLimiter({ perS: percent * 10, burst: BURST_MS });
@@ -36,7 +37,7 @@ export class CpuBudget {
     try {
       return work();
     } finally {
-      // In virtual time, work takes none.
+      // In a simulation with virtual time, the work takes 0 ms.
       const ms = this.#clock.now() - startedAt;
       if (ms > 0) this.spend(host, ms);
     }

@@ -18,8 +18,8 @@ export interface SuspicionScale {
 }
 
 /**
- * Plans a suspicion in a cluster of `members`. `confirmers` is how many of them can accuse a member. In memberlist,
- * both are always the same. G-7, G-48
+ * Plans a suspicion in a cluster of `members`. `confirmers` is how many of them can accuse a member. In memberlist, the
+ * two numbers are always equal. G-7, G-48
  */
 export function suspicionPlan(
   scale: SuspicionScale,
@@ -68,6 +68,7 @@ export function pushPullIntervalMs(intervalMs: number, members: number): number 
 export function nextTick(now: number, firstAt: number, intervalMs: number): number {
   if (now < firstAt) return firstAt;
   const tick = firstAt + (Math.floor((now - firstAt) / intervalMs) + 1) * intervalMs;
-  // Times have fractions. So the quotient can be a little too small, and then the tick is not after now.
+  // Times are floating-point numbers, so rounding can make the quotient too small. The tick would then not be after
+  // `now`.
   return tick > now ? tick : tick + intervalMs;
 }

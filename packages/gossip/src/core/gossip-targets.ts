@@ -7,7 +7,10 @@ import { ZoneRouter } from './zone-router.ts';
 
 /** How many members {@link GossipTargets.widened} adds at most. */
 const MAX_ADDED = 32;
-/** In a larger cluster it adds only members with persistent connections, as a TCP packet to any other costs a dial. */
+/**
+ * In a cluster with more live members than this, {@link GossipTargets.widened} adds only members with persistent
+ * connections, because each TCP packet to any other member needs a new connection.
+ */
 const MAX_DIALLED = 10;
 
 type Filter = (entry: MemberEntry) => boolean;
@@ -28,15 +31,17 @@ export class GossipTargets {
   }
 
   /**
-   * Random members. If there is a new application broadcast, the first one is the neighbour: the next member in an order
-   * on which all agree. Each member is the neighbour of another, so it reaches everybody at once. With random members
-   * only, about one in twenty would have to wait for the next round. A bridge serves another zone before that. G-59 G-60
+   * Chooses the targets of one gossip round, mostly at random. If there is a new application broadcast, the first
+   * target is this member's *neighbour*: the next member in a cyclic order on which all members agree. Every member is
+   * the neighbour of one other member, so the broadcast reaches everybody at once. With random targets only, about one
+   * member in twenty would have to wait for the next round. With zone-aware routing, a bridge picks a bridge of another
+   * zone even before its neighbour. G-59 G-60
    *
-   * Where members probe only their neighbour, membership updates take the same path, and skip suspects. A member that
-   * missed a death would not find it by its own probes, and would wait for a push/pull.
+   * If members probe only their neighbour, membership updates are also sent to the neighbour, skipping suspects. A
+   * member that missed a death would not find it by its own probes, and would wait for a push/pull.
    *
-   * Alive messages go to the neighbour too. A member that missed a join or a refutation would leave a live member out of
-   * the cycle.
+   * Alive messages go to the neighbour too. A member that missed a join or a refutation would leave a live member out
+   * of the cycle.
    */
   choose(now: number, neighbours: number): readonly MemberEntry[] {
     const { config, members } = this.#context;
@@ -59,11 +64,13 @@ export class GossipTargets {
           (entry) => isNear?.(entry) !== false && (entry === ownEntry || counts(entry)),
         );
       add(next, config.gossipNodes);
-      // Until a crash is detected, or while a link is broken, the cycle would end here.
+      // If the neighbour seems down, also sends to the next member that seems up. Otherwise the broadcast's path around
+      // the cycle would end here until a crash is detected, or while a link is broken.
       if (next !== ownEntry && !this.#seemsUp(next)) {
         const spare = firstAfterNext((entry) => this.#seemsUp(entry));
         add(spare, config.gossipNodes);
-        // A suspect between the two may be running, and has no other sure sender.
+        // A suspect between the neighbour and the spare target may be running, and no other member is certain to send
+        // to it.
         if (!this.#takesPackets(next)) {
           const skipped = firstAfterNext((entry) => this.#takesPackets(entry));
           add(skipped, config.gossipNodes);
@@ -82,8 +89,10 @@ export class GossipTargets {
   }
 
   /**
-   * The targets whose packets count towards the retransmit limit, or another member if none is as reliable. Otherwise, after
-   * many members have vanished, broadcasts would be used up on them and miss the rest. G-83
+   * Returns the targets whose packets count towards the retransmit limit: the alive targets whose packets are not
+   * failing. If no target qualifies, another member that does is chosen. Failing that, the same is tried without
+   * requiring the state `alive`. Otherwise, after many members have vanished, a broadcast's retransmissions would be
+   * spent on them, and the broadcast would miss the remaining members. G-83
    */
   mostReliable(now: number, targets: readonly MemberEntry[]): readonly MemberEntry[] {
     const { config, members } = this.#context;
@@ -104,8 +113,9 @@ export class GossipTargets {
   }
 
   /**
-   * The targets, and during a fault all other members. A member that can reach only us would depend on chance, since our
-   * neighbour may not reach it. Only the author of a broadcast does this, so the traffic grows linearly. G-84
+   * Returns `targets`, plus up to {@link MAX_ADDED} other live members while there are signs of a network fault. A
+   * member that is connected only to us would otherwise get the broadcast only by chance, since our neighbour may not
+   * reach that member. Only the author of a broadcast widens its targets, so the traffic grows linearly. G-84
    */
   widened(targets: readonly MemberEntry[]): readonly MemberEntry[] {
     const { config, members, awareness, self, hasDatagrams } = this.#context;
@@ -121,7 +131,7 @@ export class GossipTargets {
     return [...targets, ...this.besides(targets, MAX_ADDED, isCheap)];
   }
 
-  /** Live members that take packets, other than the targets. */
+  /** Up to `limit` random live members that are not among `targets`, and to which packets are not failing. */
   besides(
     targets: readonly MemberEntry[],
     limit: number,
@@ -143,19 +153,26 @@ export class GossipTargets {
     if (entry.state !== 'dead') return true;
     const { config, members } = this.#context;
     if (now - entry.changedAt > config.gossipToTheDeadMs) return false;
-    // After a crash loop, the process at that address would get a share of all gossip for each of its predecessors. G-15
+    // Skips a dead member if an alive one now has its address. After a crash loop, the process at that address would
+    // otherwise get a share of all gossip for each of its predecessors. G-15
     const isSuccessor: Filter = ({ state, identity }) =>
       state === 'alive' && isSameAddress(identity.address, entry.identity.address);
     return !(config.newsAtOnce && members.all().some(isSuccessor));
   }
 
-  /** Packets to an earlier process at our own address do not fail, but come back to us. */
+  /**
+   * Whether packets to this member seem to arrive. An earlier process at our own address does not count: packets to it
+   * do not fail, but come back to us.
+   */
   #takesPackets({ identity: { address } }: MemberEntry): boolean {
     const { isFailing, self } = this.#context;
     return !isFailing(address) && !isSameAddress(address, self.address);
   }
 
-  /** Whether it is alive, takes packets, and is connected if it could be. */
+  /**
+   * Whether the member is alive and packets to it are not failing. If both sides support persistent connections, one
+   * must be open too.
+   */
   #seemsUp(entry: MemberEntry): boolean {
     const { self, heardAt } = this.#context;
     const { state, identity } = entry;
@@ -168,8 +185,9 @@ export class GossipTargets {
   }
 
   /**
-   * A dial takes a member that is behind several turns, and its heartbeats would arrive stale. So it adds a responsive
-   * member to which it is connected, unless the targets have one. G-78
+   * An extra target for a member whose event loop lags. Such a member needs several slow turns to open a connection, so
+   * its heartbeats would arrive stale. This returns a responsive member to which a connection is already open, unless
+   * `targets` includes one. G-78
    */
   #connectedRelay(targets: readonly MemberEntry[], allows: Filter): readonly MemberEntry[] {
     const { verifier, self, members, heardAt, liveness } = this.#context;

@@ -14,31 +14,42 @@ import type { TimerRow } from './timer-table.ts';
 const LEAVING_SPEED = 4;
 /** Persistent connections lose no packets, so retransmits can wait this many intervals to piggyback on a new broadcast. G-45 */
 const LOSSLESS_INTERVALS = 2;
-/** Among the hundreds of messages of a burst, some would miss a member that has only one sure sender. G-74 */
+/**
+ * A burst is sent to this many neighbours. If only one member were certain to send to each member, some of a burst's
+ * hundreds of messages would miss somebody. G-74
+ */
 const BURST_NEIGHBOURS = 2;
-/** After a paced round, the intervals until one for a new broadcast (per target), and until one for retransmits alone. G-80 */
+/**
+ * The delays after a paced round (see `RelayPacing`), in gossip intervals. `unsent`, multiplied by the number of
+ * targets, is the delay until a round for a new broadcast. `retransmits` is the delay until a round with only
+ * retransmissions. G-80
+ */
 const PACED_INTERVALS = { unsent: 1 / 3, retransmits: 5 } as const;
-/** In a larger cluster, those that get a flush relay it. */
+/** The most members that a flush is sent to. In a larger cluster, these members relay the messages to the rest. */
 const MAX_FLUSH_TARGETS = 32;
-/** Few of them may be left. Those that fail are no longer counted as targets, so this does not recur. G-86 */
+/**
+ * The most members that get a broadcast again after most targets of its round have vanished. The limit is high because
+ * few of these members may still be running. Members whose packets fail no longer count as targets, so the resend does
+ * not recur. G-86
+ */
 const MAX_RESEND_TARGETS = 256;
 
 /**
  * What the application has to send, as far as the core knows:
  * - `unsent`: at least one message that was never sent.
  * - `retransmits`: only messages that were sent before. Each is sent several times, because packets get lost.
- * - `unknown`: perhaps something. The next round asks it.
+ * - `unknown`: perhaps something. The next round asks the application.
  */
 type ApplicationQueue = 'unsent' | 'retransmits' | 'nothing' | 'unknown';
 
 /**
- * Sends waiting messages to a few members, in rounds. While nothing waits there are no rounds. What waits decides when
- * the next round comes, G-45:
+ * Sends waiting messages to a few members, in rounds. While nothing waits there are no rounds. The kind of waiting
+ * message decides when the next round comes (G-45):
  * - A message about a member: at the next tick. Ticks are one gossip interval apart.
- * - New application broadcasts: at once, but one interval after the last round with one.
- * - A burst, which is more than a packet holds: as new broadcasts, until the rest fits in one. G-74
- * - Repetitions for the application: one interval after the last round. Each extra round for a new one delays them by one
- *   more interval, so there is one round per interval on average.
+ * - New application broadcasts: at once, but no sooner than one interval after the last round that had a new broadcast.
+ * - A burst, which is more than a packet holds: as for new broadcasts, until the rest fits in one packet. G-74
+ * - Retransmissions of application broadcasts: one interval after the last round. Each extra round for a new broadcast
+ *   delays them by one more interval, so there is one round per interval on average.
  */
 export class Gossiper {
   readonly #context: CoreContext;
@@ -56,7 +67,10 @@ export class Gossiper {
   #retransmitAt = 0;
   #timer: TimerRow | undefined;
   #rounds = 0;
-  /** The application has queued a broadcast of its own since the last full round. */
+  /**
+   * Whether the application has queued a broadcast of its own, not a relayed one, since the last round that was not
+   * paced.
+   */
   #hasOwnNews: boolean = false;
 
   constructor(context: CoreContext, membership: Membership, outbox: Outbox) {
@@ -87,7 +101,7 @@ export class Gossiper {
     this.#retransmitAt = this.#tickAt;
   }
 
-  /** The application was called, and may have queued messages. */
+  /** Notes that the delegate was called and may have queued messages, so that the next round asks it. */
   askApplication(): void {
     if (this.#application === 'nothing') this.#application = 'unknown';
   }
@@ -143,7 +157,10 @@ export class Gossiper {
     else this.#fullRound(now, hasBurst);
   }
 
-  /** Random targets could all be stopping too, and no later round would make up for that. G-82 */
+  /**
+   * Sends the queued messages now to all live members, up to {@link MAX_FLUSH_TARGETS}. It is meant for a member that
+   * stops: a few random targets could all be stopping too, and no later round would make up for that. G-82
+   */
   flush(now: number): void {
     const { config, members, delegates, broadcasts } = this.#context;
     const queues = delegates.delegate?.broadcastQueues ?? [];
@@ -185,7 +202,7 @@ export class Gossiper {
       : this.#sendPackets(now, counted, others);
     if (hasNews && this.#hasOwnNews && served > 0) this.#resendIfLost(now, counted, all);
     this.#hasOwnNews = false;
-    // What a burst leaves in the queues may never have been sent.
+    // Messages that are still queued after a burst may never have been sent, so they count as unsent.
     if (isUrgent) this.#application = 'unsent';
     if (served < counted.length) {
       this.#application = 'nothing';
@@ -194,13 +211,18 @@ export class Gossiper {
     }
     this.#tickAt = now + this.#intervalMs;
     if (hasUnsent) this.#unsentAt = this.#tickAt;
-    // A round that came before retransmits were due takes the place of theirs.
+    // A round that ran before the retransmissions were due counts as their round, so the next one is scheduled from
+    // their due time.
     const dueAt = Math.min(Math.max(now, this.#retransmitAt), this.#tickAt);
     const intervals = this.#isLossless(targets) ? LOSSLESS_INTERVALS : 1;
     this.#retransmitAt = dueAt + intervals * this.#intervalMs;
   }
 
-  /** Only for an application with full states: its messages merge, so a late copy cannot undo a newer one. G-86 */
+  /**
+   * Sends the round's application messages to further members if most of its targets turn out to have vanished. This is
+   * done only if the delegate sets `toleratesLoss`: such an application merges its messages, so a late copy cannot undo
+   * a newer one. G-86
+   */
   #resendIfLost(now: number, counted: readonly MemberEntry[], all: readonly MemberEntry[]): void {
     const { delegates, members } = this.#context;
     if (delegates.delegate?.toleratesLoss !== true || all.length >= members.live - 1) return;
@@ -243,7 +265,10 @@ export class Gossiper {
   }
 }
 
-/** One member for each address that `served` lacks. After a crash loop, a process shares its address with its predecessors. */
+/**
+ * Picks one of `members` for each address that no member of `served` has. After a crash loop, a process shares its
+ * address with its predecessors, and should get each packet only once.
+ */
 function atOtherAddresses(
   members: readonly MemberEntry[],
   served: readonly MemberEntry[],

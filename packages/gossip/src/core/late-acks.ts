@@ -5,14 +5,21 @@ import type { TimerRow, TimerTable } from './timer-table.ts';
 
 /** An ack is recognised until this many later probes have gone unanswered. */
 const MAX_OVERDUE = 16;
-/** A late ack counts for this many probes of its sender. Several, since the next can start before its own ack arrives. */
+/**
+ * After a late ack, its sender counts as busy for this many probes. It is several, since the next probe can start
+ * before the late ack of the previous one arrives.
+ */
 const EXCUSED_PROBES = 4;
-/** Four turns of 3 s. A suspicion can be as short as 4 s, which a refutation misses if it slips by one turn. */
+/**
+ * How long a member is not declared dead after a late answer: four event-loop turns of 3 s. A suspicion can be as short
+ * as 4 s, and a refutation that is delayed by one such turn would miss it.
+ */
 const REPRIEVE_MS = 12_000;
 
 /**
- * Knows the members whose acks arrive over UDP, but after the probe's deadline. Their event loop is busy, so a ping on a
- * stream would be late too. It would also take a turn of its own there, ahead of joins and reliable messages. G-81
+ * Tracks the members whose acks arrive over UDP, but after the probe's deadline. Their event loop is busy, so a ping on
+ * a stream would be late too. Such a ping would also use up a turn of the busy member's event loop, ahead of joins and
+ * reliable messages. G-81
  */
 export class LateAcks {
   readonly #overdue = new BoundedMap<number, MemberEntry>(MAX_OVERDUE);
@@ -24,7 +31,7 @@ export class LateAcks {
     this.#timers = timers;
   }
 
-  /** Whether this member's last late answer is too recent to declare it dead. */
+  /** Whether the named member answered late so recently that it must not be declared dead yet. */
   isReprieved(name: string): boolean {
     return this.#reprieves.has(name);
   }
@@ -34,7 +41,7 @@ export class LateAcks {
     this.#overdue.set(seqNo, entry);
   }
 
-  /** Takes an ack for which no ping waits. */
+  /** Handles an ack that matches no pending ping, and so may be the late answer to a probe. */
   handle(now: number, seqNo: number): void {
     const entry = this.#overdue.get(seqNo);
     this.#overdue.delete(seqNo);
@@ -43,7 +50,10 @@ export class LateAcks {
     this.reprieve(now, entry.identity.name);
   }
 
-  /** The member has answered late: a probe, or an accusation. All members see the latter, however rarely they probe it. */
+  /**
+   * Protects a member that has answered late from being declared dead for a while. The answer is an ack or a
+   * refutation. All members see a refutation, however rarely they probe its sender.
+   */
   reprieve(now: number, name: string): void {
     this.#timers.cancel(this.#reprieves.get(name));
     const end = this.#timers.set(now + REPRIEVE_MS, () => this.#reprieves.delete(name));

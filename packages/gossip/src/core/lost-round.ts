@@ -1,9 +1,15 @@
 import type { CoreContext } from './context.ts';
 import type { MemberEntry } from './member-table.ts';
 
-/** Just above the time in which a dial to a lost machine fails. */
+/**
+ * The delay from a gossip round to the check of its targets. It is just above the time that a dial to a lost machine
+ * takes to fail.
+ */
 const CHECK_MS = 2500;
-/** A check that is later than this follows a pause, and its messages may be stale. K-65 */
+/**
+ * A check that runs more than this much too late means that the process was paused. The round's messages may then be
+ * stale, and are not resent. K-65
+ */
 const LATE_MS = 500;
 
 /**

@@ -29,7 +29,7 @@ export class MemberTable {
   readonly #byName = new Map<string, MemberEntry>();
   readonly #counts: Record<MemberState, number> = { alive: 0, suspect: 0, dead: 0, left: 0 };
   #order: MemberEntry[] = [];
-  /** The last answer of {@link after} about all members. It holds until a state changes. */
+  /** Caches the last result of {@link after} that was called without a filter. It is valid until a member's state changes. */
   #lastAfter: { readonly entry: MemberEntry; readonly next: MemberEntry } | undefined;
 
   constructor(random: Random) {
@@ -78,7 +78,8 @@ export class MemberTable {
 
   /**
    * The next member that is not gone, in an order on which all members agree: by a hash of their names. After the last
-   * comes the first. If there is no other, it is `entry` itself. Only members that `counts` accepts are considered.
+   * comes the first. If there is no other, it is `entry` itself. Only members that the filter `counts` accepts are
+   * considered.
    */
   after(entry: MemberEntry, counts?: (other: MemberEntry) => boolean): MemberEntry {
     if (counts === undefined && this.#lastAfter?.entry === entry) return this.#lastAfter.next;

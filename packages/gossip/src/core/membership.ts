@@ -36,7 +36,10 @@ export class Membership {
   #isLeaving: boolean = false;
   #updates = 0;
   #aliveUpdates = 0;
-  /** The incarnation of the last accusation, if it was left standing. Each pull repeats it. */
+  /**
+   * The incarnation of the last accusation against this member, if it was not refuted. Each pull brings that accusation
+   * again, and it is reported only once.
+   */
   #unrefuted: number | undefined;
 
   constructor(
@@ -64,7 +67,7 @@ export class Membership {
     return this.#updates;
   }
 
-  /** How many of those were alive messages: joins, refutations and new metadata. */
+  /** How many of the {@link updates} were alive messages: joins, refutations and new metadata. */
   get aliveUpdates(): number {
     return this.#aliveUpdates;
   }
@@ -116,8 +119,8 @@ export class Membership {
   }
 
   /**
-   * This process was paused until now. Others may have refuted a suspicion meanwhile, so their messages are read
-   * first.
+   * Called after this process was paused. Postpones the suspicion timeouts, so that refutations which arrived during
+   * the pause are read first.
    */
   stoodStill(now: number): void {
     this.#suspicions.postpone(now + this.#context.config.pauseGraceMs);
@@ -133,7 +136,10 @@ export class Membership {
     }
   }
 
-  /** A member is accused: by another one, by the prober of this one, or by a full state. */
+  /**
+   * Handles the suspicion of a member. It can come from another member's message, from this member's own prober, or
+   * from a full state.
+   */
   handleSuspect(now: number, message: Suspect, reason: SuspicionReason): void {
     const { members, self } = this.#context;
     const { node, from, incarnation } = message;
@@ -173,7 +179,8 @@ export class Membership {
     if (entry === undefined || this.#isForged(entry, message, 'accused')) return;
     if (judge(entry, message) !== 'replace') return;
     if (from !== node && this.#context.liveness(entry.identity) !== undefined) {
-      // The accuser lacks this member's evidence. Following it would remove a member that is only busy, or holds a lease.
+      // Treats the death as a mere suspicion, because our transport has evidence about the member that the accuser
+      // lacks. Accepting the death would remove a member that is only busy, or that holds a lease.
       this.handleSuspect(now, { type: 'suspect', node, from, incarnation }, 'accused');
       return;
     }
@@ -182,7 +189,10 @@ export class Membership {
     else this.#emitDeath(now, entry, suspicion, from);
   }
 
-  /** A full state lists this suspect as dead. The message that says so may never leave our backlog. G-78 */
+  /**
+   * Called when a peer's full state lists one of our suspects as dead. If this member lags, the gossip message about
+   * that death may stay unread in its backlog, so it checks the suspect with a ping over a stream. G-78
+   */
   verifyIfBehind(now: number, name: string): void {
     const { members, verifier } = this.#context;
     const entry = members.find(name);
@@ -195,14 +205,18 @@ export class Membership {
     const { incarnation } = accusation;
     if (ownEntry === undefined) return;
     if (judge(ownEntry, { type: 'dead', incarnation }) !== 'replace') return;
-    // If nobody can reach this member the claim is right, and refuting would make it join and die in turn.
+    // If nobody can reach this member, the claim is right. Refuting it would make the member alternate between joining
+    // and dying.
     if (this.#reachability.isReachable) this.#refuter.refute(now, accusation);
     else if (this.#unrefuted !== incarnation)
       this.#tell({ type: 'accused', member: memberOf(ownEntry), accusation });
     this.#unrefuted = this.#reachability.isReachable ? undefined : incarnation;
   }
 
-  /** This member knows that the process of another one has ended. The others are told, and it can still refute that. */
+  /**
+   * Declares a member dead whose process is known to have ended. The death is gossiped, and the member can still refute
+   * it.
+   */
   declareDead(now: number, name: string): void {
     const { members, self } = this.#context;
     const entry = members.find(name);
@@ -237,8 +251,10 @@ export class Membership {
   }
 
   /**
-   * Another member lists as alive one that is dead here. Only a refutation can overrule that death, and after a partition
-   * nobody else may remember to accuse the member. After refuting a mere suspicion, it would never learn of its death. G-92
+   * Called when a peer lists a member as alive that we consider dead. Tells that member of its death, so that it can
+   * refute it. Only a refutation can overrule a death, and after a partition nobody else may remember to accuse the
+   * member. The message says `dead`, because a member that refuted a mere suspicion would never learn that it had been
+   * declared dead. G-92
    */
   #askToRefute({ identity, incarnation }: MemberEntry): void {
     const { config, self } = this.#context;
@@ -267,7 +283,10 @@ export class Membership {
     return known === undefined && isFull ? 'member_limit' : undefined;
   }
 
-  /** Another member uses the name of this one, or repeats what this one said before a restart. */
+  /**
+   * Handles an alive message with this member's own name. Either another member uses that name, or a peer repeats what
+   * this member announced before a restart.
+   */
   #learnAboutSelf(now: number, entry: MemberEntry, message: Alive, from: Address): void {
     const { incarnation } = message;
     const isTrue = incarnation === entry.incarnation && isSame(entry.identity, message);
@@ -293,7 +312,10 @@ export class Membership {
     else if (!sameBytes(before.meta, member.meta)) this.#tell({ type: 'updated', member });
   }
 
-  /** Makes a member dead, or left if the message is its own. Returns its suspicion, if there was one. */
+  /**
+   * Marks a member as dead, or as left if the member sent the message itself. Returns the member's suspicion, if there
+   * was one.
+   */
   #markDead(
     now: number,
     entry: MemberEntry,
@@ -333,7 +355,7 @@ export class Membership {
     this.#emitDeath(now, entry, suspicion, undefined);
   }
 
-  /** Tells the other members that this one is alive, with an incarnation that refutes them. */
+  /** Tells the other members that this one is alive, with an incarnation that refutes the accusation. */
   #announceAgain(incarnation: number, accusation: Accusation): void {
     const { metrics } = this.#context;
     const { ownEntry } = this;
@@ -359,7 +381,7 @@ export class Membership {
 
   /**
    * Whether to ignore an accusation of another member, because it must be forged. Accusations with the largest
-   * incarnation are believed only if they come from the own prober or a full state. G-35
+   * incarnation are believed only if they come from this member's own prober or a full state. G-35
    */
   #isForged(entry: MemberEntry, { incarnation }: Suspect | Dead, reason: SuspicionReason): boolean {
     const isCeiling = incarnation === MAX_INCARNATION && reason === 'accused';
@@ -417,7 +439,8 @@ export class Membership {
       broadcasts.queue(broadcast);
       done?.();
     }
-    // A message outlives a forgotten member while there is nobody to send it to.
+    // Bounds the queue by dropping messages about forgotten members. Such messages pile up while there is nobody to
+    // send them to.
     if (broadcasts.size <= config.limits.maxMembers) return;
     for (const name of broadcasts.names()) if (!members.find(name)) broadcasts.drop(name);
   }

@@ -5,14 +5,14 @@ import { ZoneRouter } from './zone-router.ts';
 
 /** Two or more members that appear within this time may be the other side of a partition. */
 const MERGE_MS = 5000;
-/** A younger member has just copied the state in its join. */
+/** A member that started less than this long ago needs no repair: it has just copied the state in its join. */
 const NEWCOMER_MS = 30_000;
-/** The push/pull waits until no member has appeared for this many gossip intervals, so that one is enough. */
+/** The push/pull waits until no member has appeared for this many gossip intervals, so that a single push/pull is enough. */
 const QUIET_INTERVALS = 3;
 
 /**
- * Starts a push/pull with a new neighbour after the sides of a partition have met. Until they agree on the cycle of
- * neighbours, an alive message can miss a member, which would then wait for a scheduled push/pull. G-91
+ * Starts a push/pull with a new neighbour after the sides of a partition have met. Until all members agree on the cycle
+ * of neighbours, an alive message can miss a member, which would then wait for a scheduled push/pull. G-91
  */
 export class MergeRepair {
   readonly #context: CoreContext;
@@ -20,7 +20,7 @@ export class MergeRepair {
   readonly #router: ZoneRouter;
   /** For each number of live members up to the present one, when the cluster last grew to it. */
   readonly #reachedAt: number[] = [];
-  /** A neighbour that has become alive since this time is new. */
+  /** A neighbour counts as new if it became alive at or after this time. */
   #newSince = 0;
   #timer: TimerRow | undefined;
 
@@ -30,7 +30,10 @@ export class MergeRepair {
     this.#router = new ZoneRouter(context);
   }
 
-  /** Call it after each turn, also the first. */
+  /**
+   * Schedules a push/pull if several members have just appeared. Call it after each turn of the core, including the
+   * first.
+   */
   arm(now: number): void {
     const { config, members, timers } = this.#context;
     const reachedAt = this.#reachedAt;
@@ -51,7 +54,8 @@ export class MergeRepair {
     const { members, emit } = this.#context;
     const { ownEntry } = this.#membership;
     const next = ownEntry && members.after(ownEntry, this.#router.route().isNear);
-    // If an old neighbour counted too, every member would send its state whenever two others start together.
+    // Only a new neighbour gets a push/pull. Otherwise every member would send its state whenever two other members
+    // start together.
     if (next && next !== ownEntry && next.state === 'alive' && next.changedAt >= this.#newSince)
       emit({ type: 'pushPull', to: [next.identity.address] });
     this.#newSince = now;

@@ -4,10 +4,13 @@ import type { CoreContext } from './context.ts';
 import type { Identity } from './identity.ts';
 import { pingFrom } from './ping.ts';
 
-/** With encryption and the headers of UDP and IPv6, such a packet still fits in 1280 bytes, the least MTU of IPv6. */
+/** With encryption and the headers of UDP and IPv6, a packet of this size still fits in 1280 bytes, the least MTU of IPv6. */
 const SAFE_BYTES = 1200;
 const INTERVAL_MS = 10_000;
-/** At 5% of random loss in each direction, this many large pings are lost in a row once in 100,000 checks. */
+/**
+ * How many large pings must be lost in a row before the warning. With 5% random loss in each direction, that happens by
+ * chance once in 100,000 checks.
+ */
 const ATTEMPTS = 5;
 
 /**
@@ -22,7 +25,7 @@ export class PathMtuCheck {
     this.#context = context;
   }
 
-  /** A packet of this size was sent. */
+  /** Reports that a gossip packet of `bytes` bytes was sent. A large packet starts a check, at most once per interval. */
   sent(now: number, to: Identity, bytes: number): void {
     if (bytes <= SAFE_BYTES || now < this.#nextCheckAt) return;
     this.#nextCheckAt = now + INTERVAL_MS;
@@ -47,7 +50,10 @@ export class PathMtuCheck {
     });
   }
 
-  /** Decoders ignore what follows the fields of a ping. */
+  /**
+   * Sends a ping that is padded to `paddedBytes`. Padding is safe, because decoders ignore what follows the fields of a
+   * ping.
+   */
   #ping(
     now: number,
     to: Identity,

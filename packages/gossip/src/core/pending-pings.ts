@@ -3,7 +3,7 @@ import type { TimerRow, TimerTable } from './timer-table.ts';
 /** The callbacks of a ping that awaits its ack. */
 export interface PingWaiter {
   onAck(now: number, payload: Uint8Array | undefined, receivedAt: number): void;
-  /** Another member, asked to ping the same one, got no answer. */
+  /** Called when a member that was asked for an indirect ping reports that the target did not answer. */
   onNack?(): void;
   /** There was no ack in time. */
   onExpire(now: number): void;

@@ -19,7 +19,7 @@ interface Probe {
   readonly deadline: number;
   /** The member has answered a recent probe too late. */
   readonly wasLate: boolean;
-  /** Ends the wait for a direct answer. Undefined when that is over. */
+  /** The timer that ends the wait for a direct ack. Undefined once that wait is over. */
   timeout: TimerRow | undefined;
   expectedNacks: number;
   nacks: number;
@@ -40,7 +40,7 @@ export class Prober {
   #tick: TimerRow | undefined;
   /** The place in the probe order of the member that is probed next. */
   #next = 0;
-  /** The member that was probed last, if members are probed in a circle. */
+  /** The member that was probed last. Used only if members probe their neighbours (`neighbourProbeIntervalMs`). */
   #last: MemberEntry | undefined;
   #probe: Probe | undefined;
   /** A tick came during a probe. The next probe starts as soon as that one ends. */
@@ -77,7 +77,7 @@ export class Prober {
     this.#tick = timers.set(at, (tickAt) => this.#onTick(tickAt));
   }
 
-  /** Whether each member now probes only the next one in the circle. */
+  /** Whether members currently probe only their neighbour, which is the case if that mode is on and nobody is suspect. */
   #isCalm(): boolean {
     const { config, members } = this.#context;
     return config.neighbourProbeIntervalMs > 0 && members.count('suspect') === 0;
@@ -93,13 +93,13 @@ export class Prober {
     if (this.#probe === undefined) this.#probeNext(now);
     else {
       this.#isLate = true;
-      // Local health can stretch a probe over eight ticks.
+      // Checks at each tick, because a bad health score can stretch one probe over eight ticks.
       this.#checkOwnReachability(now, this.#probe);
     }
   }
 
   #checkOwnReachability(now: number, { wasLate, target }: Probe): void {
-    // A pull would only lengthen the accept queue of a busy member.
+    // Skips the check if the target is busy: the check's pull would only lengthen that member's accept queue.
     const isBusy = wasLate || this.#context.liveness(target.identity) !== undefined;
     if (!isBusy) this.#reachability.unanswered(now);
   }
@@ -112,7 +112,10 @@ export class Prober {
     if (entry !== undefined) this.#start(now, entry);
   }
 
-  /** The next member that is not gone. After the last one, forgets members and starts again with the first. */
+  /**
+   * The next member that is not gone. At the end of the probe order, forgets the members that have long been gone, and
+   * starts again with the first.
+   */
   #nextInOrder(now: number, ownEntry: MemberEntry | undefined): MemberEntry | undefined {
     const { members, config } = this.#context;
     for (let checked = 0; checked < members.size; checked++) {
@@ -128,7 +131,10 @@ export class Prober {
     return undefined;
   }
 
-  /** While nobody is suspect, always the member after this one in the circle. Else all in turn, from there on. */
+  /**
+   * The member to probe next. While nobody is suspect, that is always our neighbour in the cyclic order. Otherwise all
+   * members are probed in turn, starting from there.
+   */
   #nextInCircle(now: number, ownEntry: MemberEntry): MemberEntry | undefined {
     const { members, config } = this.#context;
     if (members.live < members.size) members.forgetGone(now, config.gossipToTheDeadMs, ownEntry);
@@ -232,7 +238,7 @@ export class Prober {
 
   #mayPingOnStream({ entry, target, wasLate }: Probe): boolean {
     const { config, delegates, ask, liveness } = this.#context;
-    // It would only lengthen the accept queue of a busy member.
+    // A ping over a stream would only lengthen the accept queue of a busy member.
     if (wasLate || liveness(target.identity) === 'slow') return false;
     if (!config.streamPing || !understands(target.identity, 'streamPing')) return false;
     const { ping } = delegates;
@@ -254,7 +260,8 @@ export class Prober {
       });
       return;
     }
-    // If no member's packets arrive, the fault is on this side. Only a failed stream is then evidence.
+    // If packets from no member arrive, the fault is on our side. Only a failed ping over a stream is then evidence
+    // against the target.
     const isOwnFault = this.#reachability.isChecking && probe.answeredOnStream !== false;
     this.#checkOwnReachability(now, probe);
     if (probe.answeredOnStream) {

@@ -81,7 +81,10 @@ export class PushPuller {
     return undefined;
   }
 
-  /** A member that is dead for the other one becomes suspect here, so that it can still refute. G-8 */
+  /**
+   * Merges one member's record. A member that the peer lists as dead only becomes suspect here, so that it can still
+   * refute. G-8
+   */
   #mergeRecord(now: number, record: PushPullRecord, from: Address): void {
     const { self, metrics } = this.#context;
     const { name: node, incarnation } = record;
@@ -146,7 +149,8 @@ export class PushPuller {
       );
     const alive = sample(({ state }) => state === 'alive');
     const fails = ({ identity }: MemberEntry): boolean => isFailing(identity.address);
-    // After many members have vanished, the next push/pull that works could be minutes away. G-85
+    // Adds spare peers if packets to a chosen peer are failing. After many members have vanished, the next push/pull
+    // that works could otherwise be minutes away. G-85
     const spare = alive.some(fails) ? sample((one) => !isGone(one.state) && !fails(one)) : [];
     const peers = [...new Set([...first, ...alive, ...spare])];
     this.#context.emit({ type: 'pushPull', to: peers.map(({ identity }) => identity.address) });

@@ -25,7 +25,10 @@ export class RateLimiter {
     return allowed;
   }
 
-  /** Takes tokens of `source` even if it does not have so many. Then it has to wait until it has earned them. */
+  /**
+   * Takes `count` tokens from the bucket of `source`, even if that leaves it negative. The source then has to wait
+   * until the bucket has refilled.
+   */
   spend(now: number, count: number, source = ''): void {
     const tokens = this.#tokens(now, source) - count;
     this.#buckets.delete(source);

@@ -14,7 +14,10 @@ const STEP_MS = 1000;
 const FIRST_STEPS = 4;
 /** The peer may have been paused until it answered the last push/pull, so it gets this many more pings. */
 const LAST_STEPS = 2;
-/** Between the pulls of an unreachable member: often enough that the heartbeats of a ring stay fresh. */
+/**
+ * The number of steps between the pulls of an unreachable member. Pulls must be frequent enough to keep the heartbeats
+ * of a ring fresh.
+ */
 const PULL_STEPS = 2;
 /** How many members are tried to begin a check, and how many at a time. */
 const MAX_PULLS = 16;
@@ -25,20 +28,27 @@ interface Pinging {
   readonly peer: Address;
   /** Pings that are still to be sent. */
   readonly steps: number;
-  /** What follows the last one: the verdict, or a push/pull that shows whether the peer is still there. */
+  /**
+   * What follows the last ping. True: this member concludes that it is unreachable. False: a push/pull shows whether
+   * the peer is still there.
+   */
   readonly endsInVerdict: boolean;
 }
 
 /**
  * Detects that no other member can reach this one, because it advertises a wrong address or a firewall blocks packets.
- * Then push/pulls that this member starts still work, but no packet arrives. The check is a push/pull, four pings, another
- * push/pull and two more pings. Any packet ends it. After the verdict it goes on pulling, so its state stays current. G-56
+ * Then push/pulls that this member starts still work, but no packet arrives. The check is a push/pull, four pings,
+ * another push/pull and two more pings. Any arriving packet ends the check. A member that has found itself unreachable
+ * goes on pulling full states, so that its own state stays current. G-56
  */
 export class Reachability {
   readonly conflict: AddressConflict;
   readonly #context: CoreContext;
   readonly #outbox: Outbox;
-  /** The push/pull that began the check, if one runs. `since` is moved by the time for which this process was paused. */
+  /**
+   * The time and the peer of the push/pull that began the running check. `since` is moved forward by the length of any
+   * pause of this process.
+   */
   #check: { readonly since: number; readonly peer: Address } | undefined;
   #step: { readonly timer: TimerRow; readonly endsInVerdict: boolean } | undefined;
   #untried: Address[] = [];
@@ -48,7 +58,7 @@ export class Reachability {
   #heardAt: number = Number.NEGATIVE_INFINITY;
   /** No packet has arrived since the start, or for a probe interval in which a probe has failed. */
   #needsCheck: boolean = true;
-  /** When the verdict was last reported. Undefined once a packet has arrived. */
+  /** When this member was last reported as unreachable. Undefined once a packet has arrived. */
   #reportedAt: number | undefined;
 
   constructor(context: CoreContext, outbox: Outbox) {
@@ -57,7 +67,10 @@ export class Reachability {
     this.conflict = new AddressConflict(context);
   }
 
-  /** A member that has lost all its peers has no evidence, and must not stay unready for good. */
+  /**
+   * A member that has lost all its peers counts as reachable: it has no evidence either way, and must not stay unready
+   * forever.
+   */
   get isReachable(): boolean {
     if (this.conflict.holder !== undefined) return false;
     if (this.#reportedAt === undefined) return true;
@@ -76,10 +89,14 @@ export class Reachability {
     );
   }
 
-  /** A packet has arrived. Our own come back if another member advertises the same address, and prove nothing. */
+  /**
+   * Called when a packet arrives. Packets from our own address prove nothing: our own packets come back to us if
+   * another member advertises the same address.
+   */
   heard(now: number, from: Address): void {
     if (this.#isOwn(from)) return;
-    // This member has not refuted meanwhile, so the others take it for dead.
+    // While it was unreachable, this member refuted no accusations, so the others consider it dead. A push/pull lets it
+    // refute that.
     if (this.#reportedAt !== undefined)
       this.#context.emit({ type: 'pushPull', to: [this.#check?.peer ?? from] });
     this.#endCheck();
@@ -91,7 +108,10 @@ export class Reachability {
     this.#reportedAt = undefined;
   }
 
-  /** This process was paused, and has not read the packets that arrived meanwhile. That time is no silence. */
+  /**
+   * This process was paused, and has not read the packets that arrived meanwhile. The pause must not count as time
+   * without packets.
+   */
   paused(now: number, pauseMs: number): void {
     if (this.#check === undefined) return;
     const { since, peer } = this.#check;
@@ -108,12 +128,13 @@ export class Reachability {
     if (isOff || !this.#needsCheck || this.#isOwn(peer)) return;
     this.#untried = [];
     if (this.#reportedAt === undefined && verifier.isNeeded(peer)) {
-      // Packets may be waiting unread. Ask again soon: by the next periodic push/pull, all others may be declared dead.
+      // This member lags, so packets may be waiting unread, and the check proves nothing. Repeats it soon: by the next
+      // periodic push/pull, all other members may have been declared dead.
       this.#endCheck();
       this.#schedule(now, { peer, steps: FIRST_STEPS, endsInVerdict: false });
       return;
     }
-    // After a pause, the answer can be read before the late timers run.
+    // After a pause, this answer may be handled before the overdue timers have reported the pause.
     const pauseMs = timers.pauseMs(now);
     if (pauseMs > 0) this.paused(now, pauseMs);
     this.#check ??= { since: now, peer };
@@ -127,7 +148,10 @@ export class Reachability {
     }
   }
 
-  /** A push/pull that this member started has failed. That peer may be gone, so only another can explain the silence. */
+  /**
+   * A push/pull that this member started has failed. That peer may be gone, so only a pull from another peer can show
+   * why no packets arrive.
+   */
   failed(peer: Address): void {
     this.conflict.unanswered(peer);
     if (this.#isOwn(peer)) return;
@@ -139,7 +163,7 @@ export class Reachability {
     this.#pullFromNext(1);
   }
 
-  /** A push/pull has led to this member itself, which says nothing of the others. */
+  /** Called when this member has answered its own push/pull, which says nothing about whether others can reach it. */
   reachedItself(at: Address): void {
     if (this.#isOwn(at) || this.isPullingFrom(at) || isSameAddress(at, this.#check?.peer))
       this.failed(at);
@@ -157,7 +181,10 @@ export class Reachability {
     });
   }
 
-  /** Without packets the member list is stale. It can hold dead members, and earlier processes at our own address. */
+  /**
+   * Picks several members to pull from. Without packets, the member list is stale: it can hold dead members, and
+   * earlier processes at our own address.
+   */
   #chooseCandidates(): void {
     const peers = this.#context.members.sample(
       MAX_PULLS,
@@ -176,7 +203,8 @@ export class Reachability {
     const { config, pings, self, emit } = this.#context;
     this.#stopPinging();
     if (steps > 0) {
-      // A peer that advertises our address seems to send our own packets, but its ack still shows that we can be reached.
+      // `heard()` ignores packets from our own address, which is where the packets of a peer that advertises our
+      // address seem to come from. That peer's ack still proves that we can be reached.
       const onAck = (at: number): void => {
         if (this.conflict.others().length > 0) this.heard(at, peer);
       };

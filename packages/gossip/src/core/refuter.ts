@@ -5,8 +5,9 @@ import { RateLimiter } from './rate-limiter.ts';
 import type { TimerRow } from './timer-table.ts';
 
 /**
- * The incarnation of this member. When others say that this member is suspect, dead or gone, it takes a larger one and
- * announces itself again. It does so five times in a row, then once per probe interval at most. G-35, G-36
+ * The incarnation of this member. When others say that this member is suspect, dead or gone, this member takes a larger
+ * incarnation and announces itself again. By default it does so up to five times in a burst, then once per probe
+ * interval at most. G-35, G-36
  */
 export class Refuter {
   readonly #context: CoreContext;
@@ -37,7 +38,10 @@ export class Refuter {
     return this.#incarnation;
   }
 
-  /** Refutes a message with a wrong state or wrong data of this member. Its incarnation must not be old. */
+  /**
+   * Refutes a message that has a wrong state or wrong data for this member. The caller has checked that the message's
+   * incarnation is not stale.
+   */
   refute(now: number, accusation: Accusation): void {
     const { metrics } = this.#context;
     if (accusation.incarnation === MAX_INCARNATION) metrics.incarnationCeilings.inc();

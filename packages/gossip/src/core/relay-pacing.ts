@@ -3,26 +3,33 @@ import { retransmitLimit } from './formulas.ts';
 import { keepsConnections } from './identity.ts';
 import type { MemberEntry } from './member-table.ts';
 
-/** With a larger share of members that pace, the last members would hear of a change noticeably later. */
+/**
+ * Pacing is used only if at most this share of the alive members is able to pace. With a larger share, the last members
+ * would hear of a change noticeably later.
+ */
 const MAX_SHARE = 1 / 6;
-/** Above this share, a new broadcast needs two targets to make up for its slower retransmissions. */
+/**
+ * If more than this share of the members can pace, a new broadcast needs two targets to make up for its slower
+ * retransmissions.
+ */
 const MAX_SHARE_FOR_ONE = 1 / 16;
 
 /**
- * Decides when relayed broadcasts are paced. Among dskit's members each packet costs a connection. A change spreads so fast
- * that one packet sent at once helps it as much as three sent at the next tick. So a paced round has one or two targets, and the
- * retransmissions travel with later changes. Their number stays the same, and so does the chance to miss a member. G-80
+ * Decides when relayed broadcasts are *paced*, that is, sent to fewer targets per round. In a cluster of dskit members,
+ * each packet costs a connection. A change spreads so fast that one packet sent at once helps as much as three sent at
+ * the next tick. So a paced round has one or two targets, and the retransmissions are piggybacked on later changes. The
+ * number of retransmissions stays the same, and so does the chance of missing a member. G-80
  */
 export class RelayPacing {
   readonly #context: CoreContext;
-  /** Full rounds that the application's own broadcasts still need: nobody else spreads those yet. */
+  /** How many unpaced rounds the application's own broadcasts still need. No other member spreads those broadcasts yet. */
   #ownRounds = 0;
   /** The other alive members, in a random order. */
   #targets: MemberEntry[] = [];
   /** The share of the alive members that can pace. */
   #share = 1;
   #updates: number | undefined;
-  /** Only an application that marks its relays has them paced. */
+  /** Whether the application has ever marked a broadcast as a relay. Only such an application gets pacing. */
   #hasRelayed: boolean = false;
 
   constructor(context: CoreContext) {
@@ -38,13 +45,13 @@ export class RelayPacing {
   }
 
   /**
-   * The targets of the round that begins; undefined for a full round. Targets take turns, so that no retransmission goes
-   * to a member that has had the message from us.
-   * @param updates changes whenever a member does
+   * The targets of the round that begins; undefined if the round is not paced. Targets take turns, so that no
+   * retransmission goes to a member that has had the message from us.
+   * @param updates a counter that changes with each membership update
    */
   beginRound(updates: number, hasUnsent: boolean): readonly MemberEntry[] | undefined {
     const { config, broadcasts, self } = this.#context;
-    // Within a zone, or as its bridge, this member may be one of few.
+    // No pacing with zone-aware routing: within a zone, or as its bridge, this member may be one of only a few senders.
     const mayPace = keepsConnections(self) && config.newsAtOnce && config.zoneRouting === undefined;
     if (!mayPace || this.#ownRounds-- > 0 || !this.#hasRelayed || broadcasts.size > 0)
       return undefined;

@@ -82,7 +82,10 @@ export class Responder {
     return false;
   }
 
-  /** Why this member does not ping for another one, which could misuse it to reach or to flood somebody. G-41 */
+  /**
+   * Why this member refuses an indirect ping, or undefined if it accepts. A peer could misuse indirect pings to reach
+   * or to flood a third party. G-41
+   */
   #relayRejectReason(
     now: number,
     message: IndirectPing,

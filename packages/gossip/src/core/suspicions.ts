@@ -3,7 +3,10 @@ import { type SuspicionPlan, suspicionPlan, suspicionTimeoutMs } from './formula
 import type { MemberEntry } from './member-table.ts';
 import type { TimerRow } from './timer-table.ts';
 
-/** How often a suspicion whose time is over looks whether the transport still holds it back. */
+/**
+ * A suspicion that has timed out does not end while the transport has evidence that the member may be running. That
+ * evidence is checked again at this interval.
+ */
 const RECHECK_MS = 100;
 
 /** The suspicion of one member: who accuses it, and when it ends. */
@@ -49,7 +52,7 @@ export class Suspicions {
   readonly #running = new Map<MemberEntry, { suspicion: Suspicion; timer: TimerRow }>();
   readonly #verifying = new Set<Suspicion>();
   readonly #onTimeout: (now: number, entry: MemberEntry) => void;
-  /** No suspicion ends earlier, unless it has taken twice its time. */
+  /** After a pause of this process, no suspicion ends before this time, unless it has already lasted twice its timeout. */
   #notBefore = 0;
 
   /** `onTimeout` is called when a member did not refute in time. */
@@ -70,12 +73,16 @@ export class Suspicions {
     return suspicion;
   }
 
-  /** The suspicion of this member, if the accuser is a new one. */
+  /**
+   * Counts a confirmation, and returns the member's suspicion. Undefined if there is no suspicion or the confirmation
+   * does not count.
+   */
   confirm(now: number, entry: MemberEntry, accuser: string): Suspicion | undefined {
     const suspicion = this.#running.get(entry)?.suspicion;
     if (suspicion?.confirm(accuser) !== true) return undefined;
     const { newsAtOnce, probeIntervalMs } = this.#context.config;
-    // If our accusation was lost, this can be its echo from a push/pull, and the suspect is only now hearing of it. G-87
+    // Gives the suspect one more probe interval. If our accusation was lost, this confirmation can be our own suspicion
+    // coming back through a push/pull, and the suspect is only now hearing of it. G-87
     if (newsAtOnce && suspicion.confirmations === 1 && suspicion.deadline <= now)
       suspicion.holdUntil(now + probeIntervalMs);
     this.#run(entry, suspicion);
@@ -90,12 +97,12 @@ export class Suspicions {
     return running?.suspicion;
   }
 
-  /** Lets no suspicion end before `until`, unless it has taken twice its time. */
+  /** Lets no suspicion end before `until`, unless it has already lasted twice its timeout. */
   postpone(until: number): void {
     this.#notBefore = until;
   }
 
-  /** Ends a running suspicion with the member's death, unless it answers a ping on a stream. G-78 */
+  /** Pings a suspect over a stream, and declares it dead unless it answers. G-78 */
   verify(now: number, entry: MemberEntry): void {
     const { verifier, liveness, config, emit } = this.#context;
     const suspicion = this.#running.get(entry)?.suspicion;
@@ -109,7 +116,7 @@ export class Suspicions {
         return;
       }
       this.#run(entry, suspicion, at + config.suspicionMult * config.probeIntervalMs + RECHECK_MS);
-      // Its full state has the refutation, or ours prompts one.
+      // Either the suspect's full state contains its refutation, or our full state makes it refute.
       emit({ type: 'pushPull', to: [entry.identity.address] });
     });
   }
@@ -132,13 +139,14 @@ export class Suspicions {
   #extend(entry: MemberEntry, suspicion: Suspicion): void {
     this.#run(entry, suspicion);
     const isHeard = this.#heardAt(entry, suspicion) > suspicion.startedAt;
-    // A member that is heard must have refuted, but the message may be lost. Its full state says the same.
+    // A suspect that is still sending must have refuted, but that message may have been lost. Its full state contains
+    // the refutation too.
     if (isHeard) this.#context.emit({ type: 'pushPull', to: [entry.identity.address] });
   }
 
   /**
-   * When to declare the member dead: when nothing was heard of it for the whole time of the suspicion. After a pause of
-   * this process that is later, but it never takes more than twice the time because of that.
+   * When to declare the member dead: once it has been silent for a whole suspicion timeout. A pause of this process
+   * postpones that time, but by at most one more timeout.
    */
   #endOf(entry: MemberEntry, suspicion: Suspicion): number {
     const { startedAt, deadline } = suspicion;

@@ -19,7 +19,7 @@ export class TimerTable {
     return this.#earliest()?.deadline;
   }
 
-  /** For how long, at least, the process was paused until now. 0 if no timer is so late. */
+  /** For how long, at least, the process was paused until now. 0 if no timer is more than {@link PAUSE_MS} overdue. */
   pauseMs(now: number): number {
     const lateMs = now - (this.next ?? now);
     return lateMs > PAUSE_MS ? lateMs : 0;
@@ -44,7 +44,7 @@ export class TimerTable {
   runDue(now: number): void {
     for (let due = this.#due(now); due.length > 0; due = this.#due(now)) {
       for (const row of due) {
-        // An earlier one may have cancelled it.
+        // A timer that ran earlier in this loop may have cancelled this one.
         if (this.#remove(row)) row.run(now);
       }
     }

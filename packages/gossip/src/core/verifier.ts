@@ -1,7 +1,7 @@
 import type { CoreContext, Verifier } from './context.ts';
 import { pingFrom } from './ping.ts';
 
-/** The {@link Verifier} of a context, which is still being created. */
+/** Creates the {@link Verifier} of a context. `context` is a function because the context is still being created. */
 export function createVerifier(
   context: () => CoreContext,
   isNeeded: Verifier['isNeeded'],

@@ -7,9 +7,12 @@ import type { MemberEntry } from './member-table.ts';
 export interface Route {
   /** Whether a member may be chosen, whatever its state. */
   allows(entry: MemberEntry): boolean;
-  /** Whether a member has the same view of the zones, so that both agree on their neighbours. Default: all do. G-59 */
+  /**
+   * Whether a member is in this member's zone. Neighbours are chosen only among such members, so that they all agree on
+   * the order. Default: all members are. G-59
+   */
   readonly isNear?: (entry: MemberEntry) => boolean;
-  /** The bridge of another zone that comes first, unless its state rules it out. */
+  /** A bridge of another zone, which is chosen first unless it is gone. Set only if this member is a bridge itself. */
   readonly preferred: MemberEntry | undefined;
 }
 

@@ -85,7 +85,8 @@ export function recordEvent(event: MemberEvent, record: EventRecord): void {
     case 'accused': {
       const { by, claim, incarnation } = event.accusation;
       const fields = { event: event.type, from: by, claim, incarnation };
-      // A late ack is enough for a suspicion, and refuting it is routine. Other members have acted on a death.
+      // A suspicion is only logged as info: a late ack is enough to cause one, and refuting it is routine. A death is a
+      // warning, because other members have acted on it.
       if (claim === 'dead') {
         limitedLog.warn(
           fields,

@@ -4,7 +4,7 @@ import type { Address } from '@ml/transport';
 import { formatAddress } from '@ml/transport/internal';
 import type { Exchanges } from '../streams/exchanges.ts';
 
-/** Further broadcasts to that member are dropped, as packets would be. */
+/** While this many streams to a member are open, further broadcasts to it are dropped, as packets would be. */
 const MAX_STREAMS_PER_PEER = 16;
 /** How long a closing member waits for its open streams. */
 const CLOSE_LIMIT_MS = 1000;
@@ -14,10 +14,13 @@ export class LongBroadcasts implements AsyncDisposable {
   readonly #runtime: Runtime;
   readonly #exchanges: Exchanges;
   readonly #closed = new AbortController();
-  /** By address. */
+  /** The sends in progress, by destination address. */
   readonly #sending = new Map<string, Set<Promise<void>>>();
 
-  /** @param exchangesUntil gives exchanges that the signal cuts. Those of the member end as soon as it begins to close. */
+  /**
+   * @param exchangesUntil creates an `Exchanges` whose streams end when the given signal aborts. The member's own
+   * `Exchanges` cannot be used, because its streams end as soon as the member begins to close.
+   */
   constructor(runtime: Runtime, exchangesUntil: (closed: AbortSignal) => Exchanges) {
     this.#runtime = runtime;
     this.#exchanges = exchangesUntil(this.#closed.signal);

@@ -3,7 +3,10 @@ import { PERSISTENT_PROTOCOL_MIN } from '../core/identity.ts';
 import type { Member, MemberEvent } from '../events.ts';
 import type { Joining } from '../joining.ts';
 
-/** Keeps the transport connected to the live members that support it, and tells what it hears of them. G-77 */
+/**
+ * Keeps persistent connections to the live members that support them, and reports what those connections reveal about
+ * each member. G-77
+ */
 export class PeerConnections {
   readonly #transport: Transport;
   readonly #name: string;
@@ -29,7 +32,8 @@ export class PeerConnections {
     const { name, address, state, protocol } = event.member;
     if (name === this.#name) return;
     const isLive = state === 'alive' || state === 'suspect';
-    // A suspect whose connection stands is only slow, and a full state would slow it more.
+    // A suspect with an open connection is only slow. It is not reported as lost, because the resulting join would send
+    // it a full state and slow it more.
     const isSilent = event.type === 'suspected' && this.heardAt(address, name) === undefined;
     if (isSilent || event.type === 'left' || event.type === 'died')
       this.#joining?.onLost?.(address);
@@ -42,12 +46,15 @@ export class PeerConnections {
     }
   }
 
-  /** Whether any of this many peers opens a connection for each packet. */
+  /** Whether any of the `peerCount` other live members opens a TCP connection for each packet. */
   doSomeDial(peerCount: number): boolean {
     return this.#transport.network !== 'hashicorp' && peerCount > this.#peers.size;
   }
 
-  /** The members that a member which is behind asks for their state: first those whose packets queue up. */
+  /**
+   * The members from which a lagging member may pull a full state. Prefers members without a persistent connection,
+   * since their packets are the ones that queue up in the kernel.
+   */
   toPullFrom(members: readonly Member[]): readonly Member[] {
     const responsive = members.filter(
       ({ name, address, state }) =>
@@ -60,7 +67,10 @@ export class PeerConnections {
     return unconnected.length > 0 ? unconnected : responsive;
   }
 
-  /** Whether the transport has a connection and a failure detector of its own for this member, as that of `@ml/cluster`. */
+  /**
+   * Whether the transport has a connection and a failure detector of its own for this member, as the transport of
+   * `@ml/cluster` does.
+   */
   isWatchedByTransport(address: Address): boolean {
     return this.#transport.heardAt?.(address) !== undefined;
   }
@@ -73,7 +83,10 @@ export class PeerConnections {
     return this.#peers.get(name)?.isBusy ? 'slow' : this.#transport.liveness?.(address);
   }
 
-  /** With the label: a namesake in another cluster ignores our packets, so it must not count as heard. */
+  /**
+   * A member's id on persistent connections. It includes the label: a member with the same name in another cluster
+   * ignores our packets, so its traffic must not count as a sign of life.
+   */
   #idOf(name: string): string {
     return `${this.#label}/${name}`;
   }

@@ -3,7 +3,7 @@ import { errorMessage } from '@ml/runtime';
 import { isLoopback, parseIp } from '@ml/transport/internal';
 import { JoinAddressError } from '../errors.ts';
 
-/** Without the option `port`, `listen` takes the first free one from here on. */
+/** Without the option `port`, `listen` takes the first free port from this one on. */
 export const FIRST_PORT = 7946;
 
 /** An address to join. */

@@ -35,9 +35,9 @@ export async function seedIps(
 }
 
 /**
- * The join entries of a member that found the ports from `first` on taken and listens on `own`. If no entry has `own`,
- * another service may hold all the listed ports. The member's peers then sit between them and `own`, so each host gets those
- * ports too.
+ * Extends the join entries of a member that found the ports from `first` on in use, and listens on the port `own`. If
+ * no entry has the port `own`, another service may hold all the listed ports, and the member's peers then listen on
+ * ports up to `own`. So each listed host is added with every port from `first` to `own`.
  */
 export function withSkippedPorts(
   entries: readonly string[],

@@ -1,6 +1,6 @@
 import { MlError } from '@ml/runtime';
 
-// Programs get these errors from `@ml/kv`, hence their codes.
+// The codes of these errors begin with `ML_KV`, because programs get the errors from `@ml/kv`.
 
 /** No member answered when the store started. Nothing is left running. */
 export class FastJoinError extends MlError<'ML_KV_FAST_JOIN'> {

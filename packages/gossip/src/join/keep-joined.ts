@@ -47,7 +47,7 @@ export async function keepJoined(
   const log = new LimitedLog(runtime, { intervalMs: LOG_INTERVAL_MS });
   const closed = new AbortController();
   const ownAddress = (): string => formatAddress(memberlist.self.address);
-  /** The schedule asks for the members while the memberlist is still being created. */
+  /** Undefined at first: the schedule asks for the members while the memberlist is still being created. */
   let created: Memberlist | undefined;
   const schedule = new JoinSchedule({
     ...options,
@@ -56,7 +56,7 @@ export async function keepJoined(
     members: () => created?.members() ?? [],
     unreachableAt: () => (memberlist.isReachable ? undefined : ownAddress()),
     isOwn: (address) => address === ownAddress(),
-    // No store waits for data.
+    // A short wait for slow seeds is enough, because no store depends on their data.
     slowSeedMs: ATTEMPT_DELAY_MS,
     minJoinBackoffMs: RETRY_MS,
     maxJoinBackoffMs: RETRY_MS,

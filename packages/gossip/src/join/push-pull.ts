@@ -3,16 +3,16 @@ import { formatAddress } from '@ml/transport/internal';
 import type { Memberlist } from '../api.ts';
 import type { Member } from '../events.ts';
 
-/** How often to push/pull with a member that has returned, and the time between. */
+/** How many push/pulls are tried with a member that has returned, and the time between them. */
 const RETURN_ATTEMPTS = 5;
 const RETURN_INTERVAL_MS = 500;
-/** The time that gossip gets to bring a new member. */
+/** How long {@link catchUp} first waits for gossip to announce a new member. */
 const CATCH_UP_DELAY_MS = 250;
 
 type Peer = Pick<Member, 'name' | 'address'>;
 
 interface Rejoining {
-  /** Its memberlist is undefined before the start. */
+  /** `memberlist` is undefined until the node has started. */
   readonly node: { readonly runtime: Runtime; readonly memberlist: Memberlist | undefined };
   readonly isMember: () => boolean;
   readonly signal: AbortSignal;

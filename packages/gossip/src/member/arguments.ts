@@ -23,7 +23,10 @@ export function checkRecipient(where: string, to: unknown): void {
   );
 }
 
-/** Receivers drop a message that is too large, and tell nobody. Older Go members have no limit, so other peers get a try. */
+/**
+ * Checks the size of a reliable message, because receivers silently drop one that is too large. Throws if the receiver
+ * is known to run this package. For other receivers it only warns, since older Go members have no limit.
+ */
 export function checkReliableSize(to: Partial<Member>, { length }: Uint8Array, log: Logger): void {
   const limit = DEFAULT_WIRE_LIMITS.maxUserBytes;
   if (length <= limit) return;

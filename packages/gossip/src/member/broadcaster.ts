@@ -10,8 +10,8 @@ const MAX_QUEUED_BYTES = 32 * MIB;
 /** Options of a broadcast. */
 export interface BroadcastOptions {
   /**
-   * The broadcast replaces a queued one with this name, which is then not sent again. The name stays on this member. As
-   * `NamedBroadcast` in memberlist. Default: it replaces none.
+   * The broadcast replaces a queued one with this name, which is then not sent again. The name is local, and is not
+   * sent to other members. As `NamedBroadcast` in memberlist. Default: it replaces none.
    */
   readonly name?: string | undefined;
 }
@@ -38,7 +38,8 @@ export class Broadcaster {
     const { length } = given;
     this.#checkRoom(length, name === undefined ? undefined : this.#named.get(name));
     this.queue.queue({
-      // It is sent later and several times, and a received message is a part of its packet.
+      // Copies the bytes, because they are sent later and several times. Also, a received message that is relayed is a
+      // view of its whole packet.
       bytes: new Uint8Array(given),
       ...(name !== undefined && { name }),
       finished: () => {

@@ -32,8 +32,8 @@ export interface JoinMemberlistOptions extends ListenOptions, NetworkOptions {
   /** This member's metadata, at most 512 bytes. Called at startup and by `updateMeta`. Default: nothing. */
   readonly meta?: (() => Uint8Array | string) | undefined;
   /**
-   * Receives what others send and broadcast. It must not block. A broadcast arrives several times: call `relay` the first
-   * time, to broadcast it on. Default: messages are dropped.
+   * Receives what others send and broadcast. It must not block. A broadcast arrives several times: call `relay` the
+   * first time, to pass it on to other members. Default: messages are dropped.
    */
   readonly onMessage?:
     | ((bytes: Uint8Array, from: Sender, relay: (options?: BroadcastOptions) => void) => void)

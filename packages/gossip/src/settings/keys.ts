@@ -5,22 +5,22 @@ import type { Keyring } from '../wire/encryption.ts';
 export const PLAINTEXT = 'plaintext';
 
 const KEY_BYTES: readonly number[] = [16, 24, 32];
-/** A packet that no key decrypts is tried with each. */
+/** Limits the work for a bad packet, which is tried with every key. */
 const MAX_KEYS = 16;
 const ADVICE = 'generate one with `openssl rand -base64 32`';
 
 /** Which kind of memberlist cluster to join, and its encryption. */
 export interface NetworkOptions {
   /**
-   * `dskit`: TCP only, as Grafana's products. `hashicorp`: UDP and TCP on one port, as hashicorp/memberlist. All members need
-   * the same. Default `dskit`.
+   * `dskit`: TCP only, as Grafana's products. `hashicorp`: UDP and TCP on one port, as hashicorp/memberlist. All
+   * members must use the same network. Default `dskit`.
    */
   readonly network?: Network | undefined;
   /**
-   * Encrypts HashiCorp's network: AES keys of 16, 24 or 32 bytes in base64, as a list or with commas. The first is used for
-   * sending, and all for receiving. `setKeys()` changes them while the member runs. As `Keyring` in memberlist. Default:
-   * none, with which the member starts only on loopback. The word `plaintext` accepts that anybody who reaches the port can
-   * read and write.
+   * Encrypts HashiCorp's network: AES keys of 16, 24 or 32 bytes in base64, as a list or with commas. The first is used
+   * for sending, and all for receiving. `setKeys()` changes them while the member runs. As `Keyring` in memberlist.
+   * Default: none. Without keys, the member starts only on loopback. The word `plaintext` accepts that anybody who
+   * reaches the port can read and write.
    */
   readonly keys?: string | readonly string[] | undefined;
   /**
@@ -74,7 +74,10 @@ export function networkKeysFault({ network, keys }: NetworkOptions): string | un
     : "keys needs network: 'hashicorp'; dskit's network is secured with secret or tls";
 }
 
-/** The error for a member on HashiCorp's network that strangers could join, unless its keys say so. */
+/**
+ * The error for a member on HashiCorp's network that anybody could join. Undefined if the member has keys, or has opted
+ * out with the word `plaintext`.
+ */
 export function openRefusal(
   { needsKeys }: Transport,
   keyring: Keyring | undefined,

@@ -12,7 +12,7 @@ import { keyEntries, keysFault, PLAINTEXT } from './keys.ts';
 
 const NONCE_BYTES = 12;
 const TAG_BYTES = 16;
-/** Random bytes are fetched for this many nonces at once. A call costs as much as encrypting a packet. */
+/** Random bytes are fetched for this many nonces at once. One call for random bytes costs as much as encrypting a packet. */
 const POOLED_NONCES = 256;
 
 interface Key {
@@ -73,7 +73,7 @@ class AesKeyring implements Keyring {
       } catch {
         continue; // the tag does not match this key
       }
-      // Not the Buffer itself, whose slice() does not copy.
+      // Returns a plain Uint8Array view, because slice() of a Buffer does not copy.
       return new Uint8Array(plain.buffer, plain.byteOffset, plain.byteLength);
     }
     return undefined;

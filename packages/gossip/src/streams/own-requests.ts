@@ -1,9 +1,9 @@
 import type { PushPull } from '../wire/index.ts';
 
 /**
- * Lets a member recognise a push/pull with itself, whichever address led to it. The protocol does not name an answer's sender.
- * So a member that gets a request like one that it has in flight lists itself twice in its answer. If the request was a
- * peer's after all, no harm is done: merging a record is idempotent. G-90
+ * Lets a member recognise a push/pull with itself, whichever address led to it. The protocol does not name an answer's
+ * sender. So a member that gets a request resembling one of its own pending requests marks its answer, by listing
+ * itself twice. If the request was a peer's after all, no harm is done: merging a record is idempotent. G-90
  */
 export class OwnRequests {
   readonly #inFlight = new Set<{ readonly request: PushPull }>();
@@ -25,7 +25,7 @@ export class OwnRequests {
   }
 }
 
-/** The answer, marked as that of the member `sender`. */
+/** Marks an answer as coming from the member `sender`, by repeating that member's record at the end. */
 export function markSender(answer: PushPull, sender: string): PushPull {
   const own = answer.records.filter(({ name }) => name === sender);
   return { ...answer, records: [...answer.records, ...own] };

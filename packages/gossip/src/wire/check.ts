@@ -33,8 +33,8 @@ export function checkMessage(
 }
 
 /**
- * Returns why a message or a push/pull record with this member must be ignored. Not an error object: a push/pull can have
- * many bad records, and each error has a stack trace.
+ * Returns why a message or a push/pull record with this member must be ignored. Returns a reason instead of an error
+ * object, because a push/pull can have many bad records, and each error has a stack trace.
  */
 export function memberFault(
   name: string,
@@ -71,7 +71,7 @@ function isSource(addr: Uint8Array | undefined): boolean {
 
 function isVersions(versions: Uint8Array): boolean {
   if (versions.length !== VERSION_BYTES) return false;
-  // Not `const [pMin, pMax] = versions`: that is slow, and this runs for every message about a member.
+  // Reads by index, because array destructuring is slow, and this runs for every message about a member.
   const pMin = versions[0] ?? 0;
   const pMax = versions[1] ?? 0;
   return pMin >= 1 && pMin <= pMax;

@@ -1,6 +1,6 @@
 /**
- * memberlist's gossip encryption. A frame is a version byte, a nonce, the AES-GCM ciphertext and its tag. A packet is one
- * frame after the label header. On a stream, a type byte and a length precede it. G-70 G-71
+ * memberlist's gossip encryption. A frame is a version byte, a nonce, the AES-GCM ciphertext and its tag. A packet is
+ * one frame after the label header. On a stream, a type byte and a length precede the frame. G-70 G-71
  */
 
 import { WireError } from '@ml/wire';
@@ -25,11 +25,11 @@ const KEY_ADVICE = 'every member must list the key that the others send with';
 export interface Keyring {
   /** Whether this member encrypts what it sends. */
   readonly encrypts: boolean;
-  /** Whether it has any key to decrypt with. */
+  /** Whether this member has any key to decrypt with. */
   readonly hasKeys: boolean;
-  /** Whether it accepts messages that are not encrypted. */
+  /** Whether this member accepts messages that are not encrypted. */
   readonly acceptsPlaintext: boolean;
-  /** Whether it has been given no keys, not even the word `plaintext`. Default false. */
+  /** Whether the keyring has been given no keys, not even the word `plaintext`. Default false. */
   readonly isUnset?: boolean;
   /** Encrypts with the primary key. Returns the nonce, the ciphertext and the tag. */
   seal(plain: Uint8Array, aad: Uint8Array): readonly Uint8Array[];
@@ -61,7 +61,10 @@ export function openPacket(packet: Uint8Array, check: LabelCheck, keyring: Keyri
   );
 }
 
-/** Whether a packet that does not decode could be a frame. Its version byte is also the type of a ping. */
+/**
+ * Whether a packet that does not decode could be a frame. The frame's version byte does not settle that, because it
+ * equals the type byte of a ping.
+ */
 export function looksEncrypted(packet: Uint8Array, { label }: LabelCheck): boolean {
   const frame = packet.subarray(labelHeader(label).length);
   return (
@@ -128,7 +131,10 @@ function openFrame(frame: Uint8Array, aad: Uint8Array, keyring: Keyring): Uint8A
   return plain !== undefined && version === PADDED ? withoutPadding(plain) : plain;
 }
 
-/** The version byte is not authenticated, so the padding may be anything. */
+/**
+ * Removes PKCS #7 padding, or returns undefined if it is invalid. It must be validated: the version byte is not
+ * authenticated, so an unpadded message can be passed off as padded.
+ */
 function withoutPadding(padded: Uint8Array): Uint8Array | undefined {
   const count = padded.at(-1) ?? 0;
   if (count < 1 || count > BLOCK_BYTES || padded.length % BLOCK_BYTES !== 0) return undefined;

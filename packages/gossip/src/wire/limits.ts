@@ -8,7 +8,10 @@ export interface WireLimits {
   readonly maxPacketBytes: number;
   /** Messages in one packet. Default 4,096. */
   readonly maxPacketParts: number;
-  /** Compound and compress messages around one message of a packet. Only one can be a compress message. Default 4. */
+  /**
+   * The most compound and compress messages that may be nested around one message of a packet. Only one of them can be
+   * a compress message. Default 4.
+   */
   readonly maxPacketDepth: number;
   /** Bytes of a compressed message on a stream, before decompression. Default 20 MiB. */
   readonly maxCompressedBytes: number;
@@ -20,7 +23,7 @@ export interface WireLimits {
   readonly maxUserBytes: number;
 }
 
-/** The limits of newer versions of memberlist. Where it has no limit, one of our own. G-42 */
+/** The limits of newer versions of memberlist. Where memberlist has no limit, the value is our own. G-42 */
 export const DEFAULT_WIRE_LIMITS: WireLimits = {
   maxNameBytes: 1024,
   maxMetaBytes: 512,

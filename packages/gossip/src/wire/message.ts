@@ -84,7 +84,10 @@ export interface Alive {
   readonly node: string;
   readonly addr: Uint8Array;
   readonly port: number;
-  /** At most 512 bytes. Undefined and empty mean the same, but are encoded differently: it is relayed as received. */
+  /**
+   * At most 512 bytes. Undefined and empty mean the same, but are encoded differently: the field is relayed exactly as
+   * it was received.
+   */
   readonly meta: Uint8Array | undefined;
   /** Lowest, highest and current version of the gossip protocol, then the same of the application's own protocol. */
   readonly versions: Uint8Array;

@@ -134,7 +134,7 @@ function framed(
   return packet;
 }
 
-/** Decodes one packet, and counts what the limits are for. */
+/** Decodes one packet, and counts its parts and decompressed bytes against the limits. */
 class PacketDecoder implements DecodedPacket {
   readonly messages: PacketMessage[] = [];
   readonly faults: WireError[] = [];
@@ -227,7 +227,7 @@ interface Part {
   readonly end: number;
   /** How many compound and compress messages it is in. */
   readonly depth: number;
-  /** How many of them are compress messages. */
+  /** How many of the enclosing messages are compress messages. */
   readonly compressions: number;
 }
 

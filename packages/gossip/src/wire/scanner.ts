@@ -82,7 +82,7 @@ export class ValueScanner {
     }
   }
 
-  /** Skips a value. Of a map or an array only the header: the values in it are read next. */
+  /** Skips a value. For a map or an array, skips only the header: the values in it are read next. */
   private enter(bytes: Uint8Array, tag: number, header: number): void {
     const at = this.position;
     const width = LENGTH_WIDTH[tag] as number;
