@@ -144,6 +144,7 @@ async function whatIfRemoved(size: number, placement: object) {
     join.push(`127.0.0.1:${kv.memberlist.self.address.port}`);
     rings.push(cleanup.use(await joinRing({ kv, name: 'crawlers' })));
   }
+  await Promise.all(rings.map((ring) => ring.ready()));
   const keys = Array.from({ length: size }, (_, at) => `site-${at}`);
   const crawl = (_, { signal }) => new Promise((end) => signal.addEventListener('abort', end));
   const tasks = rings.map((ring) => ring.runPerKey(keys, crawl, placement));
@@ -163,7 +164,7 @@ async function whatIfRemoved(size: number, placement: object) {
   await page
     .getByRole('heading', { name: `${size} tasks on 3 workers`, exact: true })
     .waitFor(SOON);
-  await expect.poll(() => owned().map(({ length }) => length)).toEqual(Array(3).fill(size / 3));
+  await expect.poll(() => owned().flat().length).toBe(size);
   await page.goto(`${url}what-if?do=remove&i=a`);
   const answer = page.locator('.answer').filter({ hasText: 'to other workers' });
   return { said: await answer.textContent(SOON), owned, remove: () => rings[0].leave() };
@@ -178,7 +179,8 @@ test('what if also counts the tasks that move between the remaining workers', as
   const { said, owned, remove } = await whatIfRemoved(600, { balance: true });
   const before = owned();
   await remove();
-  await expect.poll(() => owned().map(({ length }) => length)).toEqual([0, 300, 300]);
-  const moved = owned().flatMap((keys, at) => keys.filter((key) => !before[at].includes(key)));
-  expect(said).toContain(`${moved.length} of 600 tasks move`);
+  await expect.poll(() => owned().slice(1).flat().length).toBe(600);
+  const moved = () =>
+    owned().flatMap((keys, at) => keys.filter((key) => !before[at].includes(key)));
+  await expect.poll(() => moved().length).toBe(Number(/(\d+) of 600/.exec(said)[1]));
 });

@@ -167,3 +167,18 @@ describe.each([
     }
   });
 });
+
+test('an old entry that a thawed member brings back is neither a return nor a crash', () => {
+  const departures = new Departures();
+  const see = (unixS: number, ...entries: InstanceDesc[]) => {
+    departures.see(RingDesc.of(entries), unixS * 1000, () => unixS > 1300);
+    return departures.missing.map(({ unixMs, crashedUnixMs }) => [unixMs / 1000, crashedUnixMs]);
+  };
+  const entry = InstanceDesc.of({ id: 'a', heartbeatUnixS: 1000 });
+  see(1000, entry);
+  expect(see(1010, entry.tombstone(1010))).toEqual([[1010, undefined]]);
+  see(1310);
+  expect(see(1400, entry)).toEqual([]);
+  expect(see(1600, entry.tombstone(1600))).toEqual([[1010, undefined]]);
+  expect(see(1700, entry.with({ heartbeatUnixS: 1700 }))).toEqual([]);
+});

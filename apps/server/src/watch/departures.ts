@@ -20,6 +20,10 @@ export type Settlement =
   /** A later leave has shown that its supposed successor was part of a restart. */
   | { readonly type: 'reopened'; readonly id: string };
 
+interface Gone extends Departure, End {
+  readonly heartbeatUnixS: number;
+}
+
 /** Names that are remembered in each of the lists. */
 const MAX_REMEMBERED = 5000;
 /** Until a start is this old, later leaves and crashes can change whom it has replaced. */
@@ -43,11 +47,11 @@ export function forgottenTombstone(id: string, stored: RingDesc, unixMs: number)
  */
 export class Departures {
   /** The instances that are missing, or whose replacement is not final yet. */
-  readonly #gone = new BoundedMap<string, Departure & End>(MAX_REMEMBERED);
+  readonly #gone = new BoundedMap<string, Gone>(MAX_REMEMBERED);
   /** The new instances, also those that have gone again. */
   readonly #starts = new BoundedMap<string, Start>(MAX_REMEMBERED);
-  /** Instances that were forgotten, or whose replacement is final. */
-  readonly #settled = new BoundedMap<string, true>(MAX_REMEMBERED);
+  /** Instances that were forgotten, or whose replacement is final, with their last heartbeats. */
+  readonly #settled = new BoundedMap<string, number>(MAX_REMEMBERED);
   #replaced: ReadonlySet<string> = new Set();
   #missing: readonly Departure[] = [];
   #seen: RingDesc = RingDesc.empty;
@@ -84,11 +88,16 @@ export class Departures {
       if (before.instances[at] === entry) continue;
       const old = before.get(entry.id);
       if (!entry.isLeft) {
-        if (old?.isLeft !== false) this.#arrive(entry, before.size === 0 ? 0 : unixMs);
+        const lastUnixS = this.#lastHeartbeatOf(entry.id);
+        // A member that was frozen for longer than tombstones last brings old entries back.
+        const isNew =
+          lastUnixS === undefined ? old === undefined : entry.heartbeatUnixS > lastUnixS;
+        if (isNew || old?.isLeft) this.#arrive(entry, before.size === 0 ? 0 : unixMs);
+        else if (old === undefined) this.#hasChanged = true;
         continue;
       }
       if (old === undefined) {
-        if (!this.isSettled(entry.id) && !this.#gone.has(entry.id)) this.#arrive(entry, 0);
+        if (this.#lastHeartbeatOf(entry.id) === undefined) this.#arrive(entry, 0);
         this.#depart(entry, Math.min(unixMs, entry.heartbeatUnixS * 1000), crashedUnixSOf(entry));
       } else if (!old.isLeft) this.#depart(old, unixMs, crashedUnixSOf(entry) ?? silentSince(old));
       if (entry.addr === FORGOTTEN) this.#forget(entry.id);
@@ -101,6 +110,11 @@ export class Departures {
     if (this.#hasChanged) this.#match(unixMs);
   }
 
+  /** Undefined unless the instance has gone. */
+  #lastHeartbeatOf(id: string): number | undefined {
+    return this.#gone.get(id)?.heartbeatUnixS ?? this.#settled.get(id);
+  }
+
   #arrive({ id, registeredUnixS }: InstanceDesc, seenUnixMs: number): void {
     this.#hasChanged = true;
     this.#settled.delete(id);
@@ -110,9 +124,9 @@ export class Departures {
   }
 
   #depart(instance: InstanceDesc, unixMs: number, crashedUnixS: number | undefined): void {
-    const { id, zone, registeredUnixS } = instance;
+    const { id, zone, registeredUnixS, heartbeatUnixS } = instance;
     this.#hasChanged = true;
-    if (this.#settled.has(id)) return;
+    if (this.#lastHeartbeatOf(id) !== undefined) return;
     const crashedUnixMs =
       crashedUnixS === undefined ? undefined : Math.min(unixMs, crashedUnixS * 1000);
     this.#gone.set(id, {
@@ -120,6 +134,7 @@ export class Departures {
       zone,
       unixMs,
       crashedUnixMs,
+      heartbeatUnixS,
       name: id,
       startedUnixMs: this.#starts.get(id)?.startedUnixMs || registeredUnixS * 1000,
       // Registrations have whole seconds, and that of a successor can be in the second of a leave.
@@ -136,8 +151,8 @@ export class Departures {
   }
 
   #settle(id: string): void {
+    this.#settled.set(id, this.#lastHeartbeatOf(id) ?? 0);
     this.#gone.delete(id);
-    this.#settled.set(id, true);
   }
 
   #match(unixMs: number): void {
@@ -168,6 +183,8 @@ export class Departures {
     for (const { name, startedUnixMs } of starts)
       if (startedUnixMs < neededFromUnixMs) this.#starts.delete(name);
     this.#replaced = new Set([...successors.keys()].map(({ id }) => id));
-    this.#missing = gone.filter((one) => !successors.has(one));
+    this.#missing = gone.filter(
+      (one) => !successors.has(one) && this.#seen.get(one.id)?.isLeft !== false,
+    );
   }
 }

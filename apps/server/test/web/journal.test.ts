@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { JournalEntryView } from '../../src/contract/schema/history.ts';
+import { journalViews } from '../../src/verdicts/views/journal-view.ts';
 import {
   entriesOfKey,
   lastTrouble,
@@ -213,4 +214,17 @@ test('names that follow each other are given as a range, and no other name is le
   ]);
   const pods = Array.from({ length: 300 }, (_, i) => `pod-${i * 2}`);
   expect(rangeOf(pods)).toMatch(/^pod-0, pod-2, .{30,70} and more$/);
+});
+
+test('an ended process that a thawed member announces again does not stand for its instance', () => {
+  const entries = [
+    ['joined', 'f-old', 'alive'],
+    ['left', 'f-old', 'left'],
+    ['joined', 'f-new', 'alive'],
+    ['joined', 'f-old', 'alive'],
+    ['died', 'f-old', 'dead'],
+  ].map(([kind, subject, state], unixMs) => ({ unixMs, kind, subject, state, text: '' }));
+  const views = journalViews(entries.toReversed(), { of: () => 'f' });
+  expect(troubleOver(views).at(-1).bad).toBe(0);
+  expect(lastTrouble(views, 5)).toContain('the death of an earlier process of f');
 });

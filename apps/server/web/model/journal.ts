@@ -286,8 +286,10 @@ const TROUBLES: Readonly<Record<string, (id: string) => string>> = {
 
 /** The last resolved incident, in a sentence. @param entries the newest first. */
 export function lastTrouble(entries: readonly JournalEntryView[], now: number): string {
-  for (const { kind, id, t } of entries) {
-    const what = TROUBLES[kind]?.(id);
+  for (const { kind, id, t, state } of entries) {
+    // The entry of a process that its instance has outlived has no state.
+    const who = kind === 'died' && state === undefined ? `an earlier process of ${id}` : id;
+    const what = TROUBLES[kind]?.(who);
     if (what !== undefined) return `The last incident was ${what} ${duration(now - t)} ago.`;
   }
   return 'This node has seen no incident since it started.';

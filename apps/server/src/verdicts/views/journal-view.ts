@@ -62,11 +62,14 @@ function suspicionStep(): Step {
 /** Names members by their instances. The end of a process says nothing about an instance that has restarted since. */
 function processStep(names: Pick<InstanceNames, 'of'>): Step {
   const newestMembers = new Map<string, string>();
+  const known = new Set<string>();
   return (view) => {
     const { kind, id: member, ring, by, confirmedBy, text } = view;
     if (ring !== undefined || kind === 'keyDeleted') return view;
     const id = names.of(member);
-    if (kind === 'joined') newestMembers.set(id, member);
+    // A member that thaws can announce a process that has ended meanwhile.
+    if (kind === 'joined' && !known.has(member)) newestMembers.set(id, member);
+    known.add(member);
     const isFormer = (newestMembers.get(id) ?? member) !== member;
     const reporter = by && names.of(by);
     return {
