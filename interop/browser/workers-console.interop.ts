@@ -133,8 +133,8 @@ test("what if a worker goes: its tasks move; and the journal's first event is no
   expect(await page.getByRole('list', { name: 'Colours' }).count()).toBe(Number(ok));
 });
 
-/** Three workers that run `size` keys, and what the console says of the removal of `a`. */
-async function whatIfRemoved(size: number, placement: object) {
+/** Three workers that run the keys of the tutorial, and what the console says of the removal of `a`. */
+async function whatIfRemoved(placement: object) {
   const cleanup = new Cleanup();
   onTestFinished(() => cleanup[Symbol.asyncDispose]());
   const options = { host: '127.0.0.1', port: 0, label: 'shop', secret, log: false };
@@ -145,7 +145,7 @@ async function whatIfRemoved(size: number, placement: object) {
     rings.push(cleanup.use(await joinRing({ kv, name: 'crawlers' })));
   }
   await Promise.all(rings.map((ring) => ring.ready()));
-  const keys = Array.from({ length: size }, (_, at) => `site-${at}`);
+  const keys = ['docs', 'blog', 'shop', 'news', 'wiki', 'mail'];
   const crawl = (_, { signal }) => new Promise((end) => signal.addEventListener('abort', end));
   const tasks = rings.map((ring) => ring.runPerKey(keys, crawl, placement));
   const owned = () => tasks.map((one) => [...one.owned]);
@@ -161,26 +161,23 @@ async function whatIfRemoved(size: number, placement: object) {
   const [url] = /http:\S+\/ui\//.exec(await server.line(/serving the console/));
   const { page } = await cleanup.use(await Browser.start()).open();
   await page.goto(url);
-  await page
-    .getByRole('heading', { name: `${size} tasks on 3 workers`, exact: true })
-    .waitFor(SOON);
-  await expect.poll(() => owned().flat().length).toBe(size);
+  await page.getByRole('heading', { name: '6 tasks on 3 workers', exact: true }).waitFor(SOON);
+  await expect.poll(() => owned().flat().length).toBe(6);
   await page.goto(`${url}what-if?do=remove&i=a`);
   const answer = page.locator('.answer').filter({ hasText: 'to other workers' });
   return { said: await answer.textContent(SOON), owned, remove: () => rings[0].leave() };
 }
 
 test('what if warns of the keys that maxTasks leaves without a worker', async () => {
-  const { said } = await whatIfRemoved(6, { balance: true, maxTasks: 2 });
+  const { said } = await whatIfRemoved({ balance: true, maxTasks: 2 });
   expect(said).toContain('2 keys would not run');
 });
 
 test('what if also counts the tasks that move between the remaining workers', async () => {
-  const { said, owned, remove } = await whatIfRemoved(600, { balance: true });
+  const { said, owned, remove } = await whatIfRemoved({ balance: true });
   const before = owned();
   await remove();
-  await expect.poll(() => owned().slice(1).flat().length).toBe(600);
-  const moved = () =>
-    owned().flatMap((keys, at) => keys.filter((key) => !before[at].includes(key)));
-  await expect.poll(() => moved().length).toBe(Number(/(\d+) of 600/.exec(said)[1]));
+  await expect.poll(() => owned().map(({ length }) => length)).toEqual([0, 3, 3]);
+  const moved = owned().flatMap((keys, at) => keys.filter((key) => !before[at].includes(key)));
+  expect(said).toContain(`${moved.length} of 6 tasks move`);
 });

@@ -176,7 +176,7 @@ test('a node that starts after the ring has dropped a crashed server knows of th
   await wait(4);
   await stop(all[1]);
   const late = [
-    cluster.add('b'),
+    cluster.add('b', { config: { memberlist: { joinMembers: [`${all[2].ip}:7946`] } } }),
     cluster.add('observer', { config: { ring: { mode: 'observer' } } }),
   ];
   await cluster.during(late[1].start());
