@@ -1,4 +1,4 @@
-/** For the other `@ml` packages of the same version. It can change in any release. */
+/** For the other `@ml` packages of the same version. These exports can change in any release. */
 export { RING_DEFAULTS, withJoinDefaults } from './join/defaults.ts';
 export { warnOfContradictions } from './lifecycle/contradictions.ts';
 export { MAX_HEARTBEAT_AHEAD_MS } from './lookup/freshness.ts';

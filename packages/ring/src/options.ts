@@ -28,7 +28,10 @@ export const INSTANCE_OPTIONS: Readonly<
 
 const DURATION = optionRules.atLeast(0, 'a number of milliseconds');
 
-/** The settings without a rule are refused if wrong, by the ring or the lifecycler. */
+/**
+ * The settings of a ring and its lifecycler. Those with `true` instead of a rule are validated later, by the ring or
+ * the lifecycler.
+ */
 const SETTINGS = {
   replicationFactor: true,
   zoneAwarenessEnabled: optionRules.boolean,
@@ -46,7 +49,10 @@ const SETTINGS = {
   readinessCheckRingHealth: optionRules.boolean,
 };
 
-/** Refuses unknown keys and wrong values in `config`. A ring and its lifecycler may share one, so the keys of both are known. */
+/**
+ * Refuses unknown keys and wrong values in `config`. A ring and its lifecycler may share one `config` object, so the
+ * keys of both are known.
+ */
 export function checkSettings(where: string, config: object): void {
   checkOptions(`${where}, config`, config, SETTINGS, GIVEN);
 }

@@ -6,7 +6,7 @@ import { hasSameContent, type InstanceDesc, isHeartbeatFresh } from '../model/in
 interface Former {
   readonly unixMs: number;
   readonly id: string;
-  /** Undefined if the ring did not hold it. */
+  /** The instance's entry before the change. Undefined if the ring did not contain the instance. */
   readonly before: InstanceDesc | undefined;
   readonly versionBefore: number;
 }
@@ -14,7 +14,7 @@ interface Former {
 /** A past version of a ring. */
 export interface FormerRing {
   readonly desc: RingDesc;
-  /** The number that was given with the first change after that time. */
+  /** The ring's version number at that time: the `versionBefore` that was passed to `add()` with the next change. */
   readonly version: number;
 }
 
@@ -27,8 +27,8 @@ export interface RingHistoryOptions {
 }
 
 /**
- * The history of a ring, as an undo log of changed instances. Heartbeats are not recorded: while an instance sends them
- * on time, its last one counts as sent at the queried time.
+ * The history of a ring, as an undo log of changed instances. Heartbeats are not recorded: an instance whose heartbeats
+ * were on time is shown with a heartbeat at the queried time.
  */
 export class RingHistory {
   readonly #options: Required<RingHistoryOptions>;
@@ -51,8 +51,8 @@ export class RingHistory {
   }
 
   /**
-   * Records the differences between two versions. `versionBefore` is a number for the earlier one, which {@link at}
-   * returns. `heartbeatTimeoutMs` replaces that of the options, for a ring whose timeout is learnt later.
+   * Records the differences between two versions. `versionBefore` is the number of the earlier version, which
+   * {@link at} returns. `heartbeatTimeoutMs` replaces that of the options, for a ring whose timeout is learnt later.
    */
   add(
     before: RingDesc,
@@ -66,7 +66,7 @@ export class RingHistory {
       const { id } = instance;
       const old = before.get(id);
       if (old === instance) continue;
-      // A heartbeat that came in time is no change. The first one after a silence is.
+      // A heartbeat that came in time is not recorded as a change. The first heartbeat after a timeout is recorded.
       const isInTime = old !== undefined && isHeartbeatFresh(old, unixMs, heartbeatTimeoutMs);
       if (isInTime && hasSameContent(old, instance)) continue;
       this.#push({ unixMs, id, before: old, versionBefore });

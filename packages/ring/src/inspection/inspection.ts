@@ -17,7 +17,10 @@ import type { RingDesc } from '../model/desc.ts';
 import type { InstanceDesc } from '../model/instance.ts';
 import { pickShard } from '../shard/shuffle-shard.ts';
 
-/** The last answer to a question about all keys, and what it depends on. */
+/**
+ * A cached result of a computation over all keys, with the topology version and the health flags that it was computed
+ * for.
+ */
 interface Answer<T> {
   readonly version: string;
   readonly flags: Uint8Array;
@@ -53,7 +56,8 @@ export class RingInspection {
   }
 
   /**
-   * @param options.arrivalClock with it, later versions tolerate wrong clocks as `joinRing()` does by default.
+   * @param options.arrivalClock if given, later versions of the ring tolerate wrong clocks as `joinRing()` does by
+   * default.
    * @param nowUnixMs when the heartbeats were seen.
    * @param operation how keys are written. Default: `Write`.
    */
@@ -87,7 +91,8 @@ export class RingInspection {
       ...noMetrics,
       gauge: (spec) => {
         const gauge = inner.gauge(spec);
-        // Otherwise the series of a ring that is gone would stay. Other rings set theirs at each scrape.
+        // Clears the gauge when the ring is gone, or its series would stay. Other rings that share the gauge set their
+        // series again at each scrape.
         signal.addEventListener('abort', () => gauge.reset(), { once: true });
         return gauge;
       },
@@ -100,7 +105,10 @@ export class RingInspection {
     return new RingInspection(this.#view.update(desc, nowUnixMs).view, this.#shared);
   }
 
-  /** The shuffle shard of a tenant, with positions of its own. Size 0: all instances that are not read-only. */
+  /**
+   * The shuffle shard of a tenant, as an inspection whose positions refer to the shard's own instances. Size 0: all
+   * instances that are not read-only.
+   */
   shard(tenant: string, size: number): RingInspection {
     const { operation, shard: last } = this.#shared;
     const of = `${this.topologyVersion} ${size} ${size > 0 ? tenant : ''}`;
@@ -178,7 +186,8 @@ export class RingInspection {
   }
 
   /**
-   * Which instances, by position, and which {@link zones} can restart while all their keys can still be written. 1: safe.
+   * For each instance (by position) and each of the {@link zones}: 1 if all its keys can still be written while it
+   * restarts, else 0.
    * @param isDown as in {@link keyHealth}.
    * @param drains whether a restarting instance stays in the ring as LEAVING for a while.
    */
@@ -217,7 +226,7 @@ export class RingInspection {
     return { needed: neededOf(this.#view, replicas.length), positions };
   }
 
-  /** The positions whose first healthy replica is another than in an earlier inspection, in ascending order. */
+  /** The ranges of the key space whose first healthy replica has changed since an earlier inspection, in ascending order. */
   movesSince(earlier: RingInspection, thenUnixMs: number, nowUnixMs: number): Iterable<MovedRange> {
     const [before, after] = [earlier.#flags(thenUnixMs), this.#flags(nowUnixMs)];
     if (earlier.#view.topology === this.#view.topology && sameBytes(before, after)) return [];

@@ -38,8 +38,8 @@ const JOIN_DEFAULTS: RingConfig & LifecyclerConfig = {
 };
 
 /**
- * The settings of `joinRing()`. If only one of the heartbeat's period and timeout is given, and the default of the other
- * leaves no room for two heartbeats, the other is derived. R-52
+ * The settings of `joinRing()`. The heartbeat timeout must fit two heartbeat periods. If only one of these two settings
+ * is given, and the default of the other would break that rule, the other is derived from the given one. R-52
  */
 export function withJoinDefaults(
   given: Partial<RingConfig & LifecyclerConfig>,

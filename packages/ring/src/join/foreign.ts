@@ -38,7 +38,7 @@ const RING_NAMES: readonly string[] = [
   'usage-tracker-instances',
 ];
 
-/** Their keys by default and under the Helm charts. */
+/** The keys of those products' rings, by default and under their Helm charts. */
 const FOREIGN_KEYS: ReadonlySet<string> = new Set([
   ...RING_NAMES.map((name) => `collectors/${name}`),
   'alertmanagers/alertmanager',
@@ -47,16 +47,19 @@ const FOREIGN_KEYS: ReadonlySet<string> = new Set([
   'rulers/rulers',
 ]);
 
-/** The gRPC port of these systems: dskit's default, and that of Loki's sample files. */
+/** The gRPC port of the Grafana products: dskit's default, and that of Loki's sample files. */
 const GRPC_PORT = /:909[56]$/;
 
 const IPV6_BRACKETS = /[[\]]/g;
 
-/** Their host names, which are their instance ids. */
+/** Matches the usual host names of the Grafana products, which are also their instance ids. */
 const HOST_NAME =
   /pyroscope|mimir|loki|\btempo\b|ingester|distributor|compactor|store-gateway|index-gateway|querier|\bruler\b|alertmanager|live-store|metrics-generator|backend-worker/;
 
-/** Gossip is unordered: a ring entry may arrive before the announcement of the member that wrote it. */
+/**
+ * How long to wait before judging a doubtful entry. Gossip is unordered: a ring entry may arrive before the
+ * announcement of the member that wrote it.
+ */
 const ANNOUNCEMENT_MS = 2000;
 
 /**
@@ -78,9 +81,12 @@ export class ForeignRingGuard {
   readonly #own: Identity;
   readonly #runtime: Runtime;
   readonly #members: Gossip | undefined;
-  /** The same, if this member publishes our metadata. */
+  /** As `#members`, but set only if this member itself publishes the metadata by which our members recognise each other. */
   readonly #gossip: Gossip | undefined;
-  /** Entries that our members wrote, by id. Gossip drops a dead member long before the ring does. */
+  /**
+   * The ring entries that are known to come from our own programs, by id. They are remembered because gossip forgets a
+   * dead member long before the ring does.
+   */
   readonly #ours = new Map<string, { readonly addr: string; readonly untilUnixS: number }>();
 
   constructor(ring: Ring, own: Identity, runtime: Runtime, gossip: Gossip | undefined) {
@@ -102,12 +108,16 @@ export class ForeignRingGuard {
     return found && new ForeignRingError(this.#ring.key, found.instance);
   }
 
-  /** Calls `leave` if the ring turns out to be a product's: a member that starts alone finds its instances later. */
+  /**
+   * Calls `leave` if the ring later turns out to belong to a Grafana product. A member that starts alone sees the
+   * product's instances only after it has joined.
+   */
   async watch(leave: (refusal: ForeignRingError) => Promise<void>): Promise<void> {
     let clearedVersion: number | undefined;
     for await (const { topologyVersion } of this.#ring.changes()) {
       if (topologyVersion === clearedVersion) continue;
-      // Heartbeats alone make no instance suspect, unless it was cleared only until its next one.
+      // Once the ring is clear, it is checked again only when its topology changes. The exception is an instance that
+      // was accepted only until its next heartbeat.
       const isClear =
         this.#suspects().length === 0 &&
         [...this.#ours.values()].every(({ untilUnixS }) => untilUnixS === Number.POSITIVE_INFINITY);
@@ -120,14 +130,17 @@ export class ForeignRingGuard {
     }
   }
 
-  /** The instances that look like a product's, and are not known to be ours. */
+  /** The instances that look like those of a Grafana product, and are not known to be ours. */
   #suspects(): readonly InstanceDesc[] {
     const { key, instances, desc } = this.#ring;
     for (const id of this.#ours.keys()) if (!desc.has(id)) this.#ours.delete(id);
     return instances.filter((one) => !this.#isOurs(one) && looksForeign(key, one, this.#own));
   }
 
-  /** An instance that may be a product's. Its age does not count: Mimir's heartbeats may be minutes apart. */
+  /**
+   * Finds an instance that may belong to a Grafana product. The age of its heartbeat is ignored, because Mimir's
+   * heartbeats may be minutes apart.
+   */
   #find(): Finding | undefined {
     const { key } = this.#ring;
     const own = this.#own;
@@ -145,7 +158,8 @@ export class ForeignRingGuard {
     for (const one of suspects) {
       const { id, addr, heartbeatUnixS } = one;
       if (ours.has(id)) this.#ours.set(id, { addr, untilUnixS: Number.POSITIVE_INFINITY });
-      // No product runs in this cluster. If one was only unreachable, its next heartbeat reopens the question.
+      // All gossip members are ours, so no Grafana product runs in this cluster. The entry is accepted only until its
+      // next heartbeat, in case a product was merely unreachable.
       else if (hasOnlyOurs && signsOf(one, own) === 0) {
         this.#ours.set(id, { addr, untilUnixS: heartbeatUnixS });
       }
@@ -187,8 +201,9 @@ function idsOf(peers: readonly Peer[]): Set<string> {
 }
 
 /**
- * An entry does not name its program, and both prefix and key can be configured. So under an unusual key it takes two of
- * three signs: the ring's name, the port, the host name.
+ * Whether an instance seems to belong to a Grafana product. A ring entry does not name its program, and both the prefix
+ * and the key can be configured. So under a key that is not a product's default, two of three signs must match: the
+ * ring's name, the port and the host name.
  */
 function looksForeign(key: string, instance: InstanceDesc, own: Identity): boolean {
   if (FOREIGN_KEYS.has(key)) return true;
@@ -204,7 +219,10 @@ function hasProductName(key: string): boolean {
   return RING_NAMES.includes(key.slice(key.lastIndexOf('/') + 1));
 }
 
-/** Counts a product's port and host name. A sign that our own instance shares does not count. */
+/**
+ * Counts the signs of a Grafana product that an instance has: the gRPC port and a typical host name. A sign that our
+ * own instance shares does not count.
+ */
 function signsOf({ id, addr }: Identity, own: Identity): number {
   const hasPort = GRPC_PORT.test(addr) && !GRPC_PORT.test(own.addr);
   return Number(hasPort) + Number(HOST_NAME.test(id) && !HOST_NAME.test(own.id));

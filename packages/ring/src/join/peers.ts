@@ -1,11 +1,11 @@
 import type { Member } from '@ml/gossip';
 import { decodeUtf8, decodeZoneMeta } from '@ml/wire';
 
-/** A gossip member, as far as it tells who wrote a ring's entries. */
+/** What a gossip member reveals about who wrote a ring's entries. */
 export interface Peer {
-  /** It runs ml-server or `joinCluster`. Grafana products publish no such metadata. K-60 */
+  /** Whether the member runs ml-server or `joinCluster`. Grafana products publish no such metadata. K-60 */
   readonly isOurs: boolean;
-  /** The instance ids that it may have in the ring. */
+  /** The instance ids that the member may have in the ring. */
   readonly ids: readonly string[];
 }
 

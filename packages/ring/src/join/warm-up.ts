@@ -8,11 +8,15 @@ import { retry } from '../tasks/retry.ts';
 export interface WarmUpContext {
   /** Aborts at `warmUpTimeoutMs`, when the instance leaves, and when this call of the hook has thrown. */
   readonly signal: AbortSignal;
-  /** Whether this instance will own the key. Others that are warming up are unknown, and may take some of these keys. */
+  /**
+   * Whether this instance will own the key. Other instances that are warming up are unknown, and may take some of these
+   * keys.
+   */
   readonly willOwn: (key: RingKey) => boolean;
   /**
-   * The instance that owns the key until then, to copy its data from; `undefined` if there is none. It is never this instance:
-   * just after a crash it is the next in line, which has the data only if you replicate it.
+   * The instance that owns the key until this instance enters the ring, to copy its data from; `undefined` if there is
+   * none. It is never this instance: if this instance has just restarted after a crash, the result is the key's next
+   * instance on the ring, which has the data only if you replicate it.
    */
   readonly currentOwner: (key: RingKey) => InstanceDesc | undefined;
 }

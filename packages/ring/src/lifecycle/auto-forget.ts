@@ -64,8 +64,8 @@ export interface RecordedAutoForget extends AutoForget {
 
 /**
  * Forgets instances whose heartbeat has not changed for many heartbeat timeouts. It counts from when it saw the last
- * heartbeat, so clock skew cannot make a live instance look dead. Unlike dskit's auto-forget it holds back for a while
- * when so many are silent that a partition is the likelier cause. Every member of a ring may run it. R-77
+ * heartbeat, so clock skew cannot make a live instance look dead. Unlike dskit's auto-forget, it waits for a while when
+ * so many are silent that a partition is the likelier cause. Every member of a ring may run it. R-77
  * @throws {RingOptionsError} when the options are invalid
  */
 export function createAutoForget(options: AutoForgetOptions): RecordedAutoForget {
@@ -161,7 +161,8 @@ function decide(
   const expired = instances.filter(
     (one) => (heartbeats.overdueMs(one) ?? 0) >= holdTimeouts * heartbeatTimeoutMs,
   );
-  // Tombstones from a clock that is ahead would beat the heartbeats of live instances when a partition heals.
+  // Forgets nobody if our clock is ahead. When a partition heals, our tombstones would win the merge against the
+  // heartbeats of live instances.
   if (expired.length > 0 && !heartbeats.isOwnClockAhead) {
     return { type: 'forgotten', unixMs: nowUnixMs, dryRun, instances: expired };
   }

@@ -8,11 +8,20 @@ import type { CommonLifecyclerOptions } from './types.ts';
 const QUIET_PERIODS = 1.5;
 /** This many heartbeats prove that another process runs. Fewer may be late messages from before our own restart. */
 const PROOF_HEARTBEATS = 3;
-/** A process that has not written the entry is unknown to the other one, whose heartbeats then arrive later, in vectors. */
+/**
+ * An extra wait before a takeover. The other process does not know of this one until this one writes the entry. Until
+ * then it sends its heartbeats in heartbeat vectors, which arrive later than broadcasts.
+ */
 const VECTOR_MARGIN_MS = 1000;
-/** An older heartbeat gets no margin, or it would expire just before the takeover, and its keys would move twice. */
+/**
+ * An entry whose heartbeat is older than this gets no {@link VECTOR_MARGIN_MS}. Otherwise the entry would expire just
+ * before the takeover, and its keys would move twice.
+ */
 const MARGIN_AGE_MS = 5000;
-/** From this heartbeat period on, a standby registers at once. Its keys would otherwise lead to a dead address for too long. */
+/**
+ * With a heartbeat period of this length or more, a standby registers at once instead of waiting for the other
+ * process's heartbeat. The instance's keys would otherwise lead to a dead address for too long.
+ */
 const LONG_PERIOD_MS = 5000;
 const MAX_DUPLICATES = 64;
 const NAMING_HINT =
@@ -20,30 +29,33 @@ const NAMING_HINT =
 
 /** Another process with our id. */
 interface Duplicate {
-  /** The entry as it last wrote it. */
+  /** The ring entry as the other process last wrote it. */
   readonly entry: InstanceDesc;
-  /** From when its silence counts, on the monotonic clock. */
+  /** When the other process's silence began, on the monotonic clock. */
   readonly silentSince: number;
-  /** How many of its heartbeats have arrived since we registered. */
+  /** How many of the other process's heartbeats have arrived since we registered. */
   readonly heartbeats: number;
 }
 
 /**
- * Notices when other processes write the entry of our instance because they have the same id. They are known by their
- * addresses. All but the oldest are standbys: they write nothing, and are not ready until the entry gets no more heartbeats.
- * So an entry that a crash has left behind is soon taken over. R-51
+ * Notices when other processes write the entry of our instance because they have the same id. These *duplicates* are
+ * told apart by their addresses. All processes but the oldest are *standbys*: they write nothing, and are not ready
+ * until the entry gets no more heartbeats. So an entry that a crash has left behind is soon taken over. R-51
  */
 export class DuplicateWatch {
   /** How long an entry that was found at the start must stay without heartbeats. */
   readonly #quietMs: number;
   readonly #registersAtOnce: boolean;
   readonly #name: string;
-  /** For so long, a duplicate's heartbeats may have been waiting unread. R-90 */
+  /** For how many milliseconds this process has lagged, so that a duplicate's heartbeats may be waiting unread. R-90 */
   readonly #behindMs: () => number;
   readonly #runtime: Pick<Runtime, 'clock' | 'log'>;
-  /** By address. */
+  /** The other processes with our id, by address. */
   readonly #others = new BoundedMap<string, Duplicate>(MAX_DUPLICATES);
-  /** The newest timestamp of each address. It outlasts the duplicate, whose last entry stays in the ring. */
+  /**
+   * The newest heartbeat seen from each address. It is kept after the duplicate has gone, because the duplicate's last
+   * entry stays in the ring and must not count again.
+   */
   readonly #newest = new BoundedMap<string, number>(MAX_DUPLICATES);
   /** The entry as this process last wrote it. */
   #own: InstanceDesc | undefined;
@@ -61,17 +73,23 @@ export class DuplicateWatch {
     this.#registersAtOnce = heartbeatPeriodMs === 0 || heartbeatPeriodMs >= LONG_PERIOD_MS;
   }
 
-  /** Whether the instance's keys are not this process's. */
+  /** Whether another process with our id has the instance's keys, so that this process only stands by. */
   get isStandby(): boolean {
     return this.#isStandby;
   }
 
-  /** Whether another process has just written the entry. It takes over unless our next heartbeats reach it without delay. */
+  /**
+   * Whether another process has just written the entry. That process takes the entry over unless our next heartbeats
+   * reach it without delay.
+   */
   get isContested(): boolean {
     return this.#runtime.clock.now() - this.#contestedAt < 2 * this.#quietMs;
   }
 
-  /** When the duplicate has gone, several processes may be waiting. The first to write a heartbeat takes over. */
+  /**
+   * Whether this process may write heartbeats. A standby may once the duplicate has gone. If several standbys are
+   * waiting, the first to write a heartbeat takes over.
+   */
   get mayHeartbeat(): boolean {
     return !this.#isStandby || this.#others.size === 0;
   }
@@ -117,7 +135,7 @@ export class DuplicateWatch {
     const now = this.#runtime.clock.now();
     if (entry !== undefined && entry.addr !== own.addr) this.#count(entry, own);
     for (const [addr, { silentSince, heartbeats }] of this.#others) {
-      // One that has shown a heartbeat may only be late with the next.
+      // A duplicate that has already sent a heartbeat gets twice the time, since its next heartbeat may only be late.
       const limitMs = heartbeats > 0 && entry !== undefined ? 2 * this.#quietMs : this.#quietMs;
       const hasLeft = entry === undefined && heartbeats >= PROOF_HEARTBEATS;
       if (hasLeft || now - silentSince >= limitMs + this.#behindMs()) this.#others.delete(addr);
@@ -128,8 +146,8 @@ export class DuplicateWatch {
   }
 
   /**
-   * Looks at an entry that a peer has sent. Timestamps are whole seconds, and the merge keeps its own entry in a tie, so
-   * processes that write in step never find each other in the ring.
+   * Looks at an entry that a peer has sent. Timestamps are whole seconds, and the merge keeps its own entry in a tie,
+   * so processes that write in the same seconds would never see each other in the ring.
    * @returns whether this process must write a heartbeat now, to keep the entry
    */
   receive(entry: InstanceDesc): boolean {
@@ -140,13 +158,15 @@ export class DuplicateWatch {
     const isTie = entry.heartbeatUnixS === own.heartbeatUnixS;
     if ((isTie && this.#isStandby) || !this.#count(entry, own)) return false;
     if (!isTie) {
-      // A standby that has registered removes the entry when it stops, unless it has seen by then that this process runs.
+      // Writes a heartbeat at once, to show the other process that this one runs. A standby that has registered removes
+      // the entry when it stops, unless it has seen such a heartbeat by then.
       const heartbeats = this.#others.get(entry.addr)?.heartbeats;
       const isNews = heartbeats === 1 || entry.state === 'LEFT';
       return this.#registersAtOnce && isNews && own.state === 'ACTIVE';
     }
     if (isOlder(own, entry)) return true;
-    // Both have just claimed the entry, so neither has work that a false alarm would interrupt.
+    // The younger process gives way at once if it has only just claimed the entry: it has no work yet that a false
+    // alarm would interrupt.
     if (this.#runtime.clock.now() - this.#claimedAt < this.#quietMs) this.#isStandby = true;
     return false;
   }

@@ -5,14 +5,18 @@ import type { CommonLifecyclerOptions } from './types.ts';
 const DEFAULT_TIMEOUT_MS = 20_000;
 const WARNING_INTERVAL_MS = 5000;
 
-/** Runs the program's `flush`. @throws {TimeoutError} or what it throws */
+/**
+ * Runs the program's `flush`.
+ * @throws {TimeoutError} if `flushTimeoutMs` passes, or the error that `flush` throws
+ */
 export async function runFlush(
   { flush, flushTimeoutMs, runtime, name }: CommonLifecyclerOptions,
   stopped: AbortSignal,
 ): Promise<void> {
   if (!flush) return;
   const what = `the flush of ring ${JSON.stringify(name)}`;
-  // A program that closes its ring after its store still gets its flush.
+  // If the store has stopped already, that does not abort the flush. A program that closes its ring after its store
+  // still gets its `flush` called.
   const stop = stopped.aborted ? undefined : stopped;
   using limit = timeoutSignal(runtime, {
     limitMs: flushTimeoutMs ?? DEFAULT_TIMEOUT_MS,
@@ -24,7 +28,8 @@ export async function runFlush(
     await untilAborted(Promise.resolve(flush({ signal })), signal, what);
     return;
   }
-  // Unasked, we must not abandon a long flush: the program would exit in the middle of it, and lose data.
+  // Without `flushTimeoutMs`, a long flush is awaited. If it were abandoned, the program would exit in the middle of
+  // the flush, and lose data.
   using warnings = runtime.timers.every(WARNING_INTERVAL_MS, () =>
     runtime.log.warn(
       { ring: name },

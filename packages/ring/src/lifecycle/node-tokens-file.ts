@@ -5,7 +5,7 @@ import { replaceFile } from '@ml/runtime/internal/node';
 import { TokensStoreError } from './errors.ts';
 import { formatTokens, parseTokens, type TokensStore } from './tokens-store.ts';
 
-/** Larger files are refused. This one has room for some 5 million tokens. */
+/** Larger files are refused. This size has room for some 5 million tokens. */
 const MAX_FILE_BYTES = 64 * 1024 * 1024;
 
 /**
@@ -34,7 +34,8 @@ export function tokensFile(path: string): TokensStore {
     },
     store: async (tokens) => {
       const write = async (file: FileHandle): Promise<void> => {
-        // Tokens are no secret, and a product that runs as another user may share the file.
+        // The file is readable by all users: tokens are not secret, and a Grafana product that runs as another user may
+        // share the file.
         await file.chmod(0o644).catch((_noModes: unknown) => {});
         await file.writeFile(formatTokens(tokens));
       };

@@ -5,8 +5,8 @@ export type Phase = (typeof PHASES)[number];
 
 /**
  * - `leave`: the program or the store asks the instance to leave.
- * - `withdraw`: its `flush` has ended, the time for that is up, or its start has failed.
- * - `stop`: its store closes, or a shutdown ends.
+ * - `withdraw`: the instance's `flush` has ended or timed out, or its start has failed.
+ * - `stop`: the instance's store closes, or a shutdown ends.
  */
 export type PhaseEvent = 'leave' | 'withdraw' | 'stop';
 
@@ -27,12 +27,12 @@ export class Phases {
     stopped: new AbortController(),
   };
 
-  /** Whether it is in this phase or a later one. */
+  /** Whether the instance is in this phase or a later one. */
   hasReached(phase: Phase): boolean {
     return PHASES.indexOf(this.#current) >= PHASES.indexOf(phase);
   }
 
-  /** Aborts when it enters or skips this phase. */
+  /** Aborts when the instance enters or skips this phase. */
   signalOf(phase: Exclude<Phase, 'running'>): AbortSignal {
     return this.#reached[phase].signal;
   }

@@ -6,9 +6,12 @@ import type { CommonLifecyclerOptions, LifecyclerConfig } from './types.ts';
 /** Whether an instance and its ring are ready for work. R-43 */
 export class Readiness {
   readonly #options: CommonLifecyclerOptions & { readonly config: LifecyclerConfig };
-  /** On the monotonic clock. Undefined if the last check failed. */
+  /** Since when all checks have passed, on the monotonic clock. Undefined if the last check failed. */
   #healthySince: number | undefined;
-  /** Reused while its message holds: `ready()` asks ten times a second, and a stack trace is costly. */
+  /**
+   * The last "waiting" error, which is reused while its message stays the same: `ready()` checks ten times a second,
+   * and a stack trace is costly.
+   */
   #waiting: NotReadyError | undefined;
 
   constructor(options: CommonLifecyclerOptions & { readonly config: LifecyclerConfig }) {

@@ -3,7 +3,7 @@ import { type SeenHeartbeat, SeenHeartbeats } from '../lookup/seen-heartbeats.ts
 import type { RingDesc } from '../model/desc.ts';
 import type { InstanceDesc } from '../model/instance.ts';
 
-/** A new heartbeat can look this old without any skew: stamps are whole seconds, and gossip takes time. */
+/** A new heartbeat can look this old without any clock skew: timestamps are whole seconds, and gossip takes time. */
 const STAMP_DELAY_MS = 2000;
 
 interface SilencesOptions {
@@ -16,18 +16,19 @@ interface SilencesOptions {
 }
 
 /**
- * How long each instance has been silent. This counts from when we first saw its latest heartbeat, on the
- * monotonic clock, so wrong clocks do not matter.
+ * How long each instance has been silent. This counts from when we first saw its latest heartbeat, on the monotonic
+ * clock, so wrong clocks do not matter.
  *
- * If we have seen only one heartbeat of an instance, and no other for a whole timeout, the age of that heartbeat by its
- * timestamp is added. Otherwise processes that run only for a short time would never forget an instance.
+ * If we have seen only one heartbeat of an instance, and no further one for a whole timeout, the age that the heartbeat
+ * already had when we saw it is added to the silence. Otherwise processes that run only for a short time would never
+ * forget an instance.
  */
 export class Silences {
   readonly #options: SilencesOptions;
   readonly #seen: SeenHeartbeats;
   /** How old the first heartbeat of an instance was when we saw it. */
   readonly #firstAgesMs = new WeakMap<SeenHeartbeat, number>();
-  /** When its instance was first found overdue, on the monotonic clock. */
+  /** For each last heartbeat, when its instance was first found overdue, on the monotonic clock. */
   readonly #overdueAt = new WeakMap<SeenHeartbeat, number>();
   #isOwnClockAhead: boolean = false;
 

@@ -3,13 +3,14 @@ import type { FreshnessOptions } from '../lookup/freshness.ts';
 import { effectivePeriodMs, HEARTBEAT_RESOLUTION_MS } from './period.ts';
 import type { LifecyclerConfig } from './types.ts';
 
-/** A store broadcasts heartbeats that must arrive sooner. */
+/** If heartbeats must arrive sooner than this, the store broadcasts them instead of sending them in heartbeat vectors. */
 const MIN_DELAY_MS = 1000;
 
 /**
- * How long a heartbeat may take to reach all members in vectors. The timeout must have room for a period and twice that
- * delay, as a fault slows vectors down until their fan-out has grown. And a delay must not look like a clock that is behind.
- * Warns if the settings leave too little. R-38, K-81
+ * How long a heartbeat may take to reach all members when it travels in heartbeat vectors (compact batches of
+ * heartbeats). The heartbeat timeout must cover one period plus twice this delay, because a network fault slows vectors
+ * down until their fan-out has grown. The delay must also stay below `maxHeartbeatBehindMs`, or it would look like a
+ * clock that is behind. Warns if the settings leave too little time for vectors. R-38, K-81
  */
 export function vectorDelayMs(
   ring: string,

@@ -47,7 +47,7 @@ async function findBlockedReason(options: {
     await options.generator.checkCanJoin(ring ?? RingDesc.empty);
     return undefined;
   } catch (error) {
-    // Other errors do not come from the store or the generator, but from a bug.
+    // Any error other than an `MlError` comes from a bug, not from the store or the generator, and is rethrown.
     if (!MlError.is(error)) throw error;
     return error;
   }

@@ -20,12 +20,13 @@ export interface FreshnessOptions {
   readonly maxHeartbeatAheadMs?: number;
   /**
    * A new heartbeat of a known instance that is further behind our clock counts from when it was first seen, so that an
-   * instance with a wrong clock can be healthy. In milliseconds. Default: none does, as in dskit. R-38
+   * instance with a wrong clock can be healthy. In milliseconds. Default: no limit, so an old timestamp is always taken
+   * at face value, as in dskit. R-38
    */
   readonly maxHeartbeatBehindMs?: number;
 }
 
-/** Only a ring that watches its key knows when heartbeats arrive. */
+/** Options for a ring that watches its key. Only such a ring knows when heartbeats arrive. */
 interface WithArrivals {
   readonly arrivals?: SeenHeartbeats | undefined;
   /** Replaces the configured timeout. */
@@ -73,8 +74,9 @@ export class Freshness {
     const isSkewed = (instance: InstanceDesc): boolean =>
       this.isAhead(instance, nowUnixMs) || this.#isBehind(instance, nowUnixMs, before);
     if (hasSameTimeout && this.#skewed.size === 0 && !changed.some(isSkewed)) return this;
-    // The first heartbeat that we see of an instance can be of any age. With the whole timeout, a newcomer would keep a crashed
-    // instance for twice as long as its peers. Half the timeout is enough for a running instance to send its next heartbeat.
+    // The first heartbeat that we see of an instance can be of any age. It counts as half a timeout old: if it counted
+    // as new, a process that has just started would keep a crashed instance healthy for twice as long as its peers do.
+    // Half the timeout is enough for a running instance to send its next heartbeat.
     const ageMs = (id: string): number =>
       arrivals && before.get(id) === undefined
         ? heartbeatTimeoutMs / 2
@@ -83,7 +85,8 @@ export class Freshness {
     for (const instance of instances) {
       const { id, heartbeatUnixS } = instance;
       const known = this.#skewed.get(id);
-      // If our clock has been stepped back since, a crashed instance would stay healthy for the length of the step.
+      // Discards a first-seen time that lies in the future, because our clock was stepped back since. Otherwise a
+      // crashed instance would stay healthy for the length of the step.
       const kept = known !== undefined && known.firstSeenUnixMs <= nowUnixMs ? known : undefined;
       if (kept?.heartbeatUnixS === heartbeatUnixS) {
         skewed.set(id, kept);
@@ -109,7 +112,7 @@ export class Freshness {
     return this.#options.heartbeatTimeoutMs;
   }
 
-  /** For an error message: that some of the instances have timed out. `undefined` if none has. */
+  /** For an error message: says how many of the instances have timed out. `undefined` if none has. */
   timeoutOf(instances: readonly InstanceDesc[], nowUnixMs: number): string | undefined {
     const { length } = instances.filter((one) => this.untilUnixMs(one) < nowUnixMs);
     if (length === 0) return undefined;

@@ -1,21 +1,30 @@
 import type { Clock } from '@ml/runtime';
 
-/** A heartbeat timeout has room for this share of lag, so it need not delay the detection of a crash. */
+/**
+ * Lag up to this fraction of the heartbeat timeout is ignored. The timeout has room for that much, so such lag need not
+ * delay the detection of a crash.
+ */
 const TOLERATED_SHARE = 1 / 4;
-/** A replica that is further behind says nothing about who is healthy, and lookups should fail. */
+/**
+ * The clock is held back by at most this much for lag. A copy of the ring that is further behind says nothing about who
+ * is healthy, and lookups should fail.
+ */
 const MAX_HOLD_MS = 60_000;
 
 /**
- * The wall clock by which heartbeats age. It is held back while this process is behind the store, or heartbeats that wait
- * unread would make their instances look unhealthy. It is also held back after a step forward, as when a laptop wakes, until
- * the instances have had time for a new heartbeat. R-90
+ * The wall clock by which heartbeats age. It is held back while this process lags in reading gossip, because otherwise
+ * heartbeats that wait unread would make their instances look unhealthy. It is also held back after a step forward, as
+ * when a laptop wakes, until the instances have had time for a new heartbeat. R-90
  */
 export class HeartbeatClock implements Clock {
   /** The clock that is never held back. */
   readonly real: Clock;
   readonly #behindMs: () => number;
   readonly #toleratedMs: number;
-  /** Below the timeout, so that a hold ends before any heartbeat from after the step can expire. */
+  /**
+   * How long a forward step of the wall clock is ignored. It is shorter than the timeout, so that it ends before any
+   * heartbeat from after the step can expire.
+   */
   readonly #stepHoldMs: number;
   #readAtUnixMs = 0;
   #readAt = Number.NEGATIVE_INFINITY;
@@ -53,7 +62,8 @@ export class HeartbeatClock implements Clock {
       this.#step = { ms: stepMs, until: this.#readAt + this.#stepHoldMs };
     const lagMs = Math.min(MAX_HOLD_MS, Math.ceil(this.#behindMs() - this.#toleratedMs));
     const holdMs = Math.max(lagMs, now < this.#step.until ? this.#step.ms : 0);
-    // This clock never goes back by itself, or a crashed instance would become healthy again when a spike begins.
+    // This clock can stand still but never goes back by itself. Otherwise a crashed instance would become healthy again
+    // when a lag spike begins.
     const standstillMs = this.#heldMs + nowUnixMs - this.#readAtUnixMs;
     this.#heldMs = Math.max(0, Math.min(holdMs, standstillMs));
     this.#readAtUnixMs = nowUnixMs;

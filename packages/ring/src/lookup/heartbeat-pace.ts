@@ -1,10 +1,10 @@
 import type { InstanceDesc } from '../model/instance.ts';
 import type { SeenHeartbeats } from './seen-heartbeats.ts';
 
-/** As Mimir's 15 seconds and 1 minute. */
+/** The ratio of heartbeat timeout to period, as with Mimir's defaults of 1 minute and 15 seconds. */
 export const HEARTBEATS_PER_TIMEOUT = 4;
 
-/** The timeout for heartbeats of a period: the default, unless that has no room for two of them. R-52 */
+/** The heartbeat timeout for a given period: the default, or four periods if the default is shorter than two periods. R-52 */
 function timeoutFor(periodMs: number, defaultMs: number): number {
   return 2 * periodMs > defaultMs ? periodMs * HEARTBEATS_PER_TIMEOUT : defaultMs;
 }

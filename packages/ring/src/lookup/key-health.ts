@@ -13,11 +13,14 @@ export interface KeyHealth {
   /** Keys with enough healthy replicas, but fewer than the ring is configured for. */
   readonly atQuorum: number;
   readonly full: number;
-  /** For each instance, by position: the keys that have a replica there. */
+  /** For each instance, by position: the fraction of keys that have a replica there. */
   readonly holds: Float64Array;
-  /** For each instance, by position: further keys that would be lost without it. */
+  /** For each instance, by position: the fraction of keys that would additionally be lost without that instance. */
   readonly lostWithout: Float64Array;
-  /** For each zone, in byte order: further keys that would be lost without any of its instances. */
+  /**
+   * For each zone, in byte order: the fraction of keys that would additionally be lost if all instances of the zone
+   * failed.
+   */
   readonly lostWithoutZone: Float64Array;
 }
 
@@ -65,7 +68,10 @@ export function keyHealthOf(view: RingView, flags: Uint8Array): KeyHealth {
   return { lost, atQuorum, full, holds, lostWithout, lostWithoutZone };
 }
 
-/** How many of a key's replicas must be healthy. An added replica counts as well. */
+/**
+ * How many of a key's replicas must be healthy. An extra replica, which is added when an instance's state extends the
+ * replica set, raises the quorum too.
+ */
 export function neededOf({ options, strategy }: RingView, replicas: number): number {
   return strategy.required(Math.max(options.replicationFactor, replicas));
 }

@@ -28,7 +28,7 @@ export interface KeyWalk {
   readonly steps: readonly KeyStep[];
 }
 
-/** Instances passed over that a walk lists. In a very uneven ring there can be thousands. */
+/** The most skipped instances that a walk lists. In a very uneven ring there can be thousands. */
 const MAX_SKIPPED = 100;
 
 /** The way along the ring from a key to its last replica, with the reason for each instance that is passed over. R-32 */

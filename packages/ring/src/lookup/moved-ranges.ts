@@ -7,7 +7,7 @@ export interface RangeOwners {
   idIn(range: number): string | undefined;
 }
 
-/** Positions on the ring that have another owner. An id is `undefined` if they have none. */
+/** A range of ring positions whose owner has changed. `before` or `after` is `undefined` if the range had or has no owner. */
 export interface MovedRange {
   readonly first: number;
   /** Inclusive. */
@@ -16,7 +16,10 @@ export interface MovedRange {
   readonly after: string | undefined;
 }
 
-/** The positions whose owners differ between two versions of a ring, ascending. Adjacent ones with the same move are one range. */
+/**
+ * The positions whose owners differ between two versions of a ring, ascending. Adjacent positions with the same old and
+ * new owner form one range.
+ */
 export function* movedRanges(old: RangeOwners, next: RangeOwners): Generator<MovedRange> {
   let open: MovedRange | undefined;
   for (let i = 0, j = 0, first = 0; first < TOKEN_SPACE; ) {

@@ -3,9 +3,9 @@ import type { Freshness } from './freshness.ts';
 import type { Operation } from './operation.ts';
 import type { ReplicationSet } from './replication-set.ts';
 
-/** The state of the instance takes part in the operation, and its heartbeat is fresh. */
+/** A flag of an instance: the operation accepts its state, and its heartbeat is fresh. */
 export const USABLE = 1;
-/** The state of the instance adds one more instance to the replicas of its keys. */
+/** A flag of an instance: its state adds one more instance to the replicas of its keys. */
 export const EXTENDS = 2;
 
 /** Which instances of a ring can serve an operation. Holds until the next heartbeat expires. */
@@ -13,9 +13,9 @@ export interface OperationHealth {
   readonly operation: Operation;
   /** {@link USABLE} and {@link EXTENDS} of each instance, by position. */
   readonly flags: Uint8Array;
-  /** The first millisecond for which this holds. */
+  /** The first millisecond for which these flags are valid. */
   readonly fromUnixMs: number;
-  /** The last one. */
+  /** The last millisecond for which these flags are valid. */
   readonly untilUnixMs: number;
   /** Answers for the whole ring, kept for the next call. R-39 */
   wholeRing: ReplicationSet | undefined;
@@ -51,8 +51,8 @@ export function healthOf(
 }
 
 /**
- * The health after some instances were replaced, `undefined` if any of them became more or less healthy. Most changes are
- * single heartbeats. In a ring of 1000 instances one then costs 4 µs instead of 19.
+ * The health after some instances were replaced, `undefined` if any of them became more or less healthy. Most changes
+ * are single heartbeats. In a ring of 1000 instances, this shortcut makes such a change cost 4 µs instead of 19.
  */
 export function healthAfter(
   health: OperationHealth,
@@ -68,7 +68,7 @@ export function healthAfter(
     if (flagsOf(instance, health.operation, isFresh) !== health.flags[position]) return undefined;
     if (isFresh) untilUnixMs = Math.min(untilUnixMs, freshUntilMs);
   }
-  // Not a spread, which would make the whole change a quarter slower.
+  // Lists the fields instead of spreading the object, which would make the whole update a quarter slower.
   const { operation, flags, fromUnixMs } = health;
   return { operation, flags, fromUnixMs, untilUnixMs, wholeRing: undefined, allHealthy: undefined };
 }

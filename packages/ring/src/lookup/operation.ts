@@ -62,14 +62,17 @@ export class Operation {
 
 /**
  * Writes go to active instances. An instance in any other state extends the replica set. An active instance whose
- * heartbeat is too old does not: it is left out, and not replaced.
+ * heartbeat is too old does not extend the set: it is left out, and not replaced.
  */
 export const Write: Operation = Operation.of(['ACTIVE'], ['LEAVING', 'PENDING', 'JOINING', 'LEFT']);
 
 /** Writes that do not extend the replica set. */
 export const WriteNoExtend: Operation = Operation.of(['ACTIVE']);
 
-/** Reads go to active, pending and leaving instances. Those that cannot have all the data extend the replica set. */
+/**
+ * Reads go to active, pending and leaving instances. Instances in a state in which they cannot have all the data extend
+ * the replica set.
+ */
 export const Read: Operation = Operation.of(
   ['ACTIVE', 'PENDING', 'LEAVING'],
   ['PENDING', 'JOINING', 'LEFT'],

@@ -6,25 +6,29 @@ import { USABLE } from './operation-health.ts';
 import type { RingView } from './view.ts';
 import { ownersFrom } from './walk.ts';
 
-/** In place of a position. */
+/** Stored instead of an instance's position if a range has no owner. */
 const NOBODY = -1;
 /** Added to each position in the table, so that 0 means "not computed". */
 const OFFSET = 2;
 
-/** The result of a lookup that takes all instances as replicas: the strategy refuses it, or all its healthy ones are read-only, or not. */
+/**
+ * The result of a lookup that takes all instances as replicas. `refused`: the strategy does not allow the lookup.
+ * `readOnly`: all healthy instances are read-only. `writable`: some healthy instance is not read-only.
+ */
 type Expansion = 'refused' | 'readOnly' | 'writable';
 
 /**
- * The owner of every key, for one topology and one health of the instances. Heartbeats do not outdate it. Each range of keys
- * is computed at its first lookup.
+ * The owner of every key, for one topology and one health of the instances. New heartbeats alone do not invalidate the
+ * table. Each range of keys is computed at its first lookup.
  *
- * The owner is the first healthy replica that is not read-only. If the healthy replicas are all read-only, the key is looked up
- * again without such instances. If none is healthy, the next healthy instance on the ring owns the key, if the strategy allows.
+ * The owner is the first healthy replica that is not read-only. If the healthy replicas are all read-only, the key is
+ * looked up again without such instances. If none is healthy, the next healthy instance on the ring owns the key, if
+ * the strategy allows.
  */
 export class OwnerTable implements RangeOwners {
   readonly #view: RingView;
   readonly #flags: Uint8Array;
-  /** By range. */
+  /** The owner of each range, as its position among the instances plus {@link OFFSET}. */
   readonly #positions: Uint32Array;
   #writable: OwnerTable | undefined;
   #expansion: Expansion | undefined;
@@ -40,12 +44,13 @@ export class OwnerTable implements RangeOwners {
     return this.#view.topology.tokens;
   }
 
-  /** Whether it also holds for a later version of the same ring. */
+  /** Whether this table is also valid for a later version of the same ring. */
   holdsFor(view: RingView, flags: Uint8Array): boolean {
     const { topologyVersion, topology, instances } = this.#view;
     if (view.topologyVersion !== topologyVersion) return false;
     if (flags !== this.#flags && !sameBytes(flags, this.#flags)) return false;
-    // States decide who has a contested token. R-36
+    // If several instances claim the same token, their states decide who owns it, so the states must be unchanged too.
+    // R-36
     return (
       !topology.contested ||
       instances.every(({ stateCode }, at) => view.instances[at]?.stateCode === stateCode)
@@ -57,7 +62,7 @@ export class OwnerTable implements RangeOwners {
     return this.#positionIn(this.#view.replicaIndex.rangeOf(key));
   }
 
-  /** The entry has the heartbeat that it had when the table was made. */
+  /** The owner of a key. The returned entry has the heartbeat that it had when the table was made. */
   ownerOf(key: number): InstanceDesc | undefined {
     return this.#view.instances[this.positionOf(key)];
   }
@@ -111,7 +116,8 @@ export class OwnerTable implements RangeOwners {
     this.#expansion ??= this.#expand();
     if (this.#expansion === 'refused') return NOBODY;
     if (this.#expansion === 'readOnly') {
-      // Without them, the tokens that they have won go to the other claimants.
+      // Looks the key up again without the read-only instances. Contested tokens that those had won then go to the
+      // other instances that claim them.
       const heir = this.#writableOwnerOf(key);
       return heir === undefined ? NOBODY : view.desc.positionOf(heir.id);
     }
@@ -134,7 +140,8 @@ export class OwnerTable implements RangeOwners {
   #expand(): Expansion {
     const { instances, options, strategy, topology } = this.#view;
     if (!strategy.canExpand) return 'refused';
-    // An instance that has lost each of its tokens to another is no replica.
+    // Collects the owners of tokens, because an instance that has lost all its tokens to other instances is not a
+    // replica.
     const all = [...new Set(ownersFrom(topology, 0))];
     const replicationFactor = options.replicationFactor * instances.length;
     if (!('instances' in setOrShortage(this.#view, this.#flags, all, replicationFactor)))

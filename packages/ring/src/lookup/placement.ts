@@ -11,7 +11,10 @@ import { walkRing } from './walk.ts';
 export interface Placement {
   /** Ascending, each once. */
   readonly tokens: Uint32Array;
-  /** Where the replicas of each range begin in {@link replicas}, and at the end where the last ones end. */
+  /**
+   * For each range, the index in {@link replicas} at which its replicas begin. One further element gives the end of the
+   * last range's replicas.
+   */
   readonly starts: Uint32Array;
   /** Positions in `instances` of the ring, healthy or not, in the order in which their tokens follow the range. */
   readonly replicas: Uint32Array;
@@ -19,7 +22,7 @@ export interface Placement {
 
 /**
  * The instances that writes of each key go to, computed for the whole ring at once, for pages and plans. Lookups of
- * single keys give the same. It does not matter whether heartbeats are fresh. R-32
+ * single keys give the same result. It does not matter whether heartbeats are fresh. R-32
  */
 export function placementOf(
   desc: RingDesc,

@@ -53,10 +53,12 @@ export class ReplicaIndex {
 }
 
 /**
- * The replicas of each token, and at the end those of the keys above the last token, which are the first ones of the ring.
+ * The replicas of each token, followed by the replicas of the keys above the last token, which wrap around to the
+ * ring's first token.
  *
- * The replicas of a token are its owner and then those of the next token. One of the latter is left out: the one in the
- * owner's group, or the last if there is none. So one pass from the last token to the first finds them all.
+ * The replicas of a token are its owner, followed by all but one of the next token's replicas. The replica that is left
+ * out is the one in the owner's group or, if there is no such replica, the last. So one pass from the last token to the
+ * first finds them all.
  */
 function allReplicas(
   owners: Uint32Array,
@@ -101,7 +103,10 @@ function firstReplicas(owners: Uint32Array, groupOf: Uint32Array, count: number)
   return replicas;
 }
 
-/** For each prefix the number of the first token that has it or a higher one, and at the end the number of tokens. */
+/**
+ * For each prefix (the top bits of a token), the index of the first token with that prefix or a higher one. The last
+ * element is the number of tokens.
+ */
 function startsOf(tokens: Uint32Array, prefixShift: number): Uint32Array {
   const starts = new Uint32Array(2 ** (32 - prefixShift) + 1);
   for (const token of tokens) {

@@ -1,6 +1,9 @@
 import type { InstanceDesc } from '../model/instance.ts';
 
-/** The instances to query, and how many of them may fail. Of {@link maxErrors} and {@link maxUnavailableZones} one is 0. */
+/**
+ * The instances to query, and how many of them may fail. At least one of {@link maxErrors} and
+ * {@link maxUnavailableZones} is 0.
+ */
 export interface ReplicationSet {
   readonly instances: readonly InstanceDesc[];
   /** How many instances may fail. Negative if too few are healthy for a quorum: `@ml/ring/request` refuses such a set. */

@@ -4,7 +4,10 @@ import { EXTENDS, USABLE } from './operation-health.ts';
 import type { RingView } from './view.ts';
 import { walkRing } from './walk.ts';
 
-/** What can be restarted while every key that it serves continues working. 1: safe. */
+/**
+ * Which instances and zones can be restarted while every key that they serve keeps working. An element is 1 if the
+ * restart is safe, else 0.
+ */
 export interface RestartSafety {
   /** By position. */
   readonly instances: Uint8Array;
@@ -13,9 +16,10 @@ export interface RestartSafety {
 }
 
 /**
- * Finds the instances and zones without which every key of theirs keeps enough healthy replicas. The replicas of a key
- * that has already lost its quorum are never safe: they hold its last copies.
- * @param extendsWhileLeaving whether a restart passes through a state that extends the replica set. That raises the quorum.
+ * Finds the instances and zones that can be taken down while each of their keys keeps enough healthy replicas. The
+ * replicas of a key that has already lost its quorum are never safe: they hold its last copies.
+ * @param extendsWhileLeaving whether a restart passes through a state that extends the replica set. That raises the
+ * quorum.
  */
 export function restartSafetyOf(
   view: RingView,
@@ -50,8 +54,9 @@ export function restartSafetyOf(
 }
 
 /**
- * Marks the instances whose extension of a replica set costs a key its quorum. That takes an unusable instance in the
- * extended set, so only the ranges before the tokens of such instances are walked.
+ * Marks an instance as unsafe if its restart would extend a replica set, and the resulting higher quorum could not be
+ * met. That can only happen if the extended set contains an unusable instance, so only the ranges before the tokens of
+ * unusable instances are walked.
  */
 function excludeByExtension(view: RingView, given: Uint8Array, isSafe: Uint8Array): void {
   const { tokens, owners } = view.topology;
@@ -90,7 +95,7 @@ function canZoneLeave(view: RingView, flags: Uint8Array, zone: number): boolean 
   return tokens.every((key) => spareOf(view, leaving, replicasOf(view, leaving, key)) >= 0);
 }
 
-/** Healthy replicas beyond those that the key needs; below 0 if it fails. */
+/** Healthy replicas beyond those that the key needs; below 0 if the key has no quorum. */
 function spareOf(view: RingView, flags: Uint8Array, replicas: ArrayLike<number>): number {
   let healthy = 0;
   for (let i = 0; i < replicas.length; i++) if (isUsable(flags, replicas[i] ?? 0)) healthy++;

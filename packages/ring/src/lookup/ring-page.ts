@@ -68,7 +68,7 @@ export function instanceStatuses(
   }));
 }
 
-/** A time in whole Unix seconds as RFC 3339 in UTC. A time outside of the years 0 to 9999 becomes their begin or end. */
+/** A time in whole Unix seconds as RFC 3339 in UTC. A time outside of the years 0 to 9999 is clamped to that range. */
 export function rfc3339(unixS: number): string {
   const clamped = Math.min(Math.max(unixS, -62_167_219_200), 253_402_300_799);
   return new Date(clamped * 1000).toISOString().replace('.000Z', 'Z');

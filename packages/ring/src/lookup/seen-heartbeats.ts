@@ -1,7 +1,7 @@
 import type { Clock } from '@ml/runtime';
 import type { InstanceDesc } from '../model/instance.ts';
 
-/** Heartbeats that arrive closer together come from one backlog. */
+/** Heartbeats of one instance that arrive closer together than this come from one backlog. */
 const MIN_GAP_MS = 500;
 /** Timestamps are whole seconds, so two intervals of one period differ by up to 2 s. */
 const TOLERANCE_MS = 2000;
@@ -9,7 +9,10 @@ const TOLERATED_SHARE = 1 / 4;
 
 interface Delay {
   readonly delayMs: number;
-  /** Whether this is the second delayed heartbeat in a row, which stays fresh for at least half the timeout. */
+  /**
+   * Whether this is the second delayed heartbeat in a row. Such a heartbeat stays fresh for at least half the timeout,
+   * until the next one shows whether the instance's clock has changed.
+   */
   readonly isUnconfirmed: boolean;
 }
 
@@ -20,13 +23,22 @@ export interface SeenHeartbeat extends Delay {
   readonly heartbeatUnixS: number;
   /** When it was first seen, on the monotonic clock. */
   readonly at: number;
-  /** From the timestamp before. Undefined if this is the first that we have seen. */
+  /**
+   * The difference between this timestamp and the previous one. Undefined if this is the first heartbeat that we have
+   * seen.
+   */
   readonly intervalMs: number | undefined;
-  /** The last interval that came twice in a row. A pause, a partition or a restart makes a single odd one. */
+  /**
+   * The instance's heartbeat period: the last interval that occurred twice in a row. A pause, a partition or a restart
+   * causes only a single unusual interval.
+   */
   readonly periodMs: number | undefined;
 }
 
-/** What this process has seen of each instance's heartbeats. Health, derived timeouts and forgetting all judge by it. */
+/**
+ * What this process has seen of each instance's heartbeats. Health checks, derived timeouts and auto-forget are all
+ * based on this record.
+ */
 export class SeenHeartbeats {
   /** Increases whenever the period of an instance changes. */
   periodChanges: number = 0;
@@ -44,7 +56,10 @@ export class SeenHeartbeats {
     return this.#latest.get(id);
   }
 
-  /** Takes the entries that may have a new heartbeat, all that the ring has, and the heartbeat timeout. */
+  /**
+   * Records new heartbeats. `changed` has the entries that may have a new heartbeat, `all` has every entry of the ring,
+   * and `timeoutMs` is the heartbeat timeout.
+   */
   note(changed: readonly InstanceDesc[], all: readonly InstanceDesc[], timeoutMs: number): void {
     const at = this.#clock.now();
     if (this.#latest.size > 2 * all.length) this.retain(all);
@@ -66,15 +81,19 @@ export class SeenHeartbeats {
     for (const id of this.#latest.keys()) if (!ids.has(id)) this.#latest.delete(id);
   }
 
-  /** The time since the instance's last heartbeat arrived, or should have if it was held up beyond the tolerance. */
+  /**
+   * The time since the instance's last heartbeat arrived. If that heartbeat was delayed beyond the tolerance, the time
+   * counts from when it should have arrived.
+   */
   ageMs(id: string): number {
     const last = this.#latest.get(id);
     return last === undefined ? 0 : this.#clock.now() - last.at + last.delayMs;
   }
 
   /**
-   * Tells a heartbeat that was delayed from one whose clock is behind. Both have an old timestamp, but only the first comes
-   * later than its predecessor lets us expect. Otherwise the end of a partition would revive an instance that crashed in it. R-38
+   * Distinguishes a heartbeat that was delayed from a heartbeat of an instance whose clock is behind. Both have an old
+   * timestamp, but only the delayed one arrives later than the previous heartbeat lets us expect. Without this
+   * distinction, the end of a partition would revive an instance that crashed during the partition. R-38
    */
   #delayAfter(last: SeenHeartbeat, heartbeatUnixS: number, at: number, timeoutMs: number): Delay {
     const expectedAt = last.at - last.delayMs + (heartbeatUnixS - last.heartbeatUnixS) * 1000;
@@ -82,7 +101,8 @@ export class SeenHeartbeats {
     const gapMs = at - last.at;
     if (last.delayMs === 0 || gapMs < MIN_GAP_MS || gapMs > timeoutMs)
       return delayMs === 0 ? PUNCTUAL : { delayMs, isUnconfirmed: false };
-    // Either the instance goes on beating and its clock has changed, or a backlog arrives in two parts. The next heartbeat tells.
+    // A second delayed heartbeat in a row has two explanations: the instance is running and its clock has changed, or a
+    // backlog arrives in two parts. The next heartbeat decides.
     return last.isUnconfirmed
       ? PUNCTUAL
       : { delayMs: Math.min(delayMs, timeoutMs / 2), isUnconfirmed: true };

@@ -12,7 +12,8 @@ const MAX_KEY = TOKEN_SPACE - 1;
 /** How many keys each instance owns in its zone, by position. A lone token owns all of them. R-20 */
 export function ownedKeys({ tokens, owners, zones, zoneOf }: Topology): Float64Array {
   const owned = new Float64Array(zoneOf.length);
-  // The last token seen of each zone. Before the first token of a zone lies its last one.
+  // The last token seen of each zone. It starts as the zone's highest token, which precedes the zone's first token on
+  // the ring.
   const previous = new Float64Array(zones.length);
   for (const [i, token] of tokens.entries()) previous[zoneOf[owners[i] ?? 0] ?? 0] = token;
   for (const [i, token] of tokens.entries()) {
@@ -68,7 +69,7 @@ export function rangesOfOwner(
   for (const [i, token] of tokens.entries()) {
     if (owners[i] === owner && token > 0) add(i === 0 ? 0 : (tokens[i - 1] ?? 0), token - 1);
   }
-  // Keys from the last token on belong to the first one.
+  // Keys from the last token on belong to the first token.
   if (owners[0] === owner) add(tokens.at(-1) ?? 0, MAX_KEY);
   return ranges;
 }

@@ -1,7 +1,10 @@
 import { nearest } from '@ml/runtime/internal';
 import type { RingDesc } from './desc.ts';
 
-/** Requests wait for the answer, so only this many ids are compared, and none that are longer than this. */
+/**
+ * A request waits for the search, so at most `MAX_CANDIDATES` ids are compared, and no id that is longer than
+ * `MAX_LENGTH`.
+ */
 const MAX_CANDIDATES = 2000;
 const MAX_LENGTH = 64;
 

@@ -6,8 +6,8 @@ export interface TokenIndex {
   /** The owner of each token, as its position among the ring's instances. */
   readonly owners: Uint32Array;
   /**
-   * How many tokens are also held by an instance before their owner. Each holder of a token has an entry here, in the
-   * order of the instances.
+   * The number of surplus entries for tokens that several instances hold. Each holder of a token has an entry in the
+   * index, in the order of the instances.
    */
   readonly duplicates: number;
 }

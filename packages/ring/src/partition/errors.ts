@@ -1,6 +1,6 @@
 import { MlError } from '@ml/runtime';
 
-/** How many owners a message lists. */
+/** The most owners that an error message lists. */
 const MAX_LISTED = 10;
 
 /** The partition ring does not hold the partition. */

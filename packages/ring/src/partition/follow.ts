@@ -67,7 +67,7 @@ export async function followPartitionRing(
   };
 }
 
-/** Counted at the scrape. R-61 */
+/** Registers the gauge of partitions by state, which is computed at each scrape. R-61 */
 function registerMetrics(
   { name, metrics = noMetrics }: FollowPartitionRingOptions,
   ring: () => PartitionRing,

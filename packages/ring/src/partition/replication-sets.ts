@@ -20,8 +20,8 @@ export interface OwnersOptions {
 }
 
 /**
- * The instances to query for all data of a partition ring, or of a shard of it: for each partition its healthy owners. Of
- * each set, all zones but one may fail. As `PartitionInstanceRing.GetReplicationSetsForOperation` in dskit. R-75
+ * The instances to query for all data of a partition ring, or of a shard of it: for each partition its healthy owners.
+ * In each set, all zones but one may fail. As `PartitionInstanceRing.GetReplicationSetsForOperation` in dskit. R-75
  * @throws {EmptyRingError} when there are no partitions
  * @throws {NoHealthyOwnerError} for the first partition without a healthy owner
  */
@@ -37,8 +37,9 @@ export function replicationSetsForPartitions(
 }
 
 /**
- * The instances to query for one partition, in a ring whose instances may own several: one from each zone. It is one that
- * takes writes rather than a read-only one, then the one with the highest number at the end of its id. R-75
+ * The instances to query for one partition, in a ring whose instances may own several: one from each zone. Within a
+ * zone, an instance that takes writes is preferred to a read-only one, and then the instance with the highest number at
+ * the end of its id. R-75
  * @throws {UnknownPartitionError | NoHealthyOwnerError}
  */
 export function replicationSetForPartition(
@@ -118,7 +119,7 @@ function onePerZone(instances: readonly InstanceDesc[]): readonly InstanceDesc[]
   return Array.from(best.values());
 }
 
-/** Whether `known` is better than `other`, which stands after it. */
+/** Whether `known` is better than `other`, which comes later in the list. */
 function isBetter(known: InstanceDesc, other: InstanceDesc): boolean {
   if (known.readOnly !== other.readOnly) return !known.readOnly;
   return numberOf(known.id) > numberOf(other.id);

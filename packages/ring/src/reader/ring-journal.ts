@@ -2,7 +2,10 @@ import type { Journal } from '@ml/kv';
 import type { RingDesc } from '../model/desc.ts';
 import type { InstanceDesc } from '../model/instance.ts';
 
-/** Further changes of one version share one entry, so that a large ring does not fill the journal at once. */
+/**
+ * The most changes of one version that get a journal entry each. Further changes share one entry, so that a large ring
+ * does not fill the journal at once.
+ */
 const MAX_SINGLE = 20;
 
 /** Writes into the journal which instances joined a ring, left it or have another state. */
@@ -22,7 +25,7 @@ export function journalChanges(
   for (let i = 0; i < after.size; i++) {
     const instance = after.instances[i];
     const here = before.instances[i];
-    // With each heartbeat all instances but one are the same.
+    // A fast path: after a heartbeat, all instances but one are the same objects as before.
     if (instance === undefined || instance === here) continue;
     const { id, state } = instance;
     const old = here?.id === id ? here : before.get(id);

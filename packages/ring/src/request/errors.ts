@@ -1,7 +1,7 @@
 import { brandError, errorMessage, MlError } from '@ml/runtime';
 import type { InstanceDesc } from '../model/instance.ts';
 
-/** How many replicas a message lists. */
+/** The most replicas that an error message lists. */
 const MAX_LISTED = 10;
 
 /** A request to one replica that failed. */

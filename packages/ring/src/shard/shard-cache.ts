@@ -3,22 +3,25 @@ export interface KeptShard<T> {
   readonly size: number;
   /** How far the request looks back, in milliseconds; 0: not at all. */
   readonly lookbackMs: number;
-  /** The earliest begin of a look-back that it answers, in Unix seconds. */
+  /** The earliest start of a look-back period for which this shard is valid, in Unix seconds. */
   readonly fromUnixS: number;
-  /** The latest one. */
+  /** The latest such start. */
   readonly toUnixS: number;
-  /** How many instances it holds tokens of. */
+  /** How many instances the shard holds its own token index for. 0 if the shard is the whole ring. */
   readonly members: number;
   readonly ring: T;
 }
 
-/** The shards of one version of a ring, by the identifier that they were picked for. The oldest make room. R-25 */
+/**
+ * The shards of one version of a ring, by the identifier that they were picked for. When the cache is full, the oldest
+ * shards are evicted. R-25
+ */
 export class ShardCache<T> {
   readonly #maxMembers: number;
   readonly #kept = new Map<string, readonly KeptShard<T>[]>();
   #members = 0;
 
-  /** @param maxMembers of all shards together. Each shard counts as one more. */
+  /** @param maxMembers the limit on the members of all shards together. Each shard itself counts as one more member. */
   constructor(maxMembers: number) {
     this.#maxMembers = maxMembers;
   }
@@ -32,7 +35,7 @@ export class ShardCache<T> {
     return undefined;
   }
 
-  /** Replaces the shard of the same size and look-back, unless that one answers later requests. */
+  /** Replaces the shard of the same size and look-back, unless the cached shard is valid for later look-back periods. */
   set(identifier: string, shard: KeptShard<T>): void {
     const isSame = ({ size, lookbackMs }: KeptShard<T>): boolean =>
       size === shard.size && lookbackMs === shard.lookbackMs;

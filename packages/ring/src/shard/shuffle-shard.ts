@@ -9,15 +9,18 @@ export interface ShardRequest {
   readonly identifier: string;
   /** Instances wanted; 0 or less: all that take new data. */
   readonly size: number;
-  /** Adds the instances that were in the shard at any time since, in Unix seconds. `undefined`: only those of now. */
+  /**
+   * Adds the instances that were in the shard at any time since this Unix time in seconds. `undefined`: only the
+   * current members.
+   */
   readonly sinceUnixS: number | undefined;
 }
 
 /** The members of a shard. */
 export interface Shard {
-  /** Their positions in the ring, ascending. */
+  /** The members' positions in the ring, ascending. */
   readonly positions: readonly number[];
-  /** They stay the same for every later {@link ShardRequest.sinceUnixS} up to this one. */
+  /** The members stay the same for every later {@link ShardRequest.sinceUnixS} up to this one. */
   readonly holdsUntilUnixS: number;
 }
 
@@ -48,8 +51,8 @@ export function pickShard(view: RingView, request: ShardRequest): Shard {
 }
 
 /**
- * Starts at a random key for each member wanted and takes the next candidate along the ring. One that is new since the
- * time looked back to is taken in addition: before it came, the next one was the member.
+ * Starts at a random key for each member wanted and takes the next candidate along the ring. If that candidate is new
+ * since `sinceUnixS`, the following candidate is taken as well, because it was the member before the new one came.
  */
 function pickFrom(
   { instances, topology }: RingView,
@@ -72,7 +75,7 @@ function pickFrom(
   return picked;
 }
 
-/** Whether the instance takes new data, or did so at some time since. */
+/** Whether the instance takes new data, or did so at some time since `sinceUnixS`. */
 function isCandidate(instance: InstanceDesc | undefined, sinceUnixS: number | undefined): boolean {
   if (instance?.readOnly !== true) return true;
   const { readOnlyUpdatedUnixS } = instance;
@@ -81,7 +84,10 @@ function isCandidate(instance: InstanceDesc | undefined, sinceUnixS: number | un
   );
 }
 
-/** Whether the instance came, or changed whether it takes new data, since then. */
+/**
+ * Whether the instance has registered, or has changed its read-only state, since `sinceUnixS`. An instance that is
+ * read-only now counts too.
+ */
 function isNew(instance: InstanceDesc | undefined, sinceUnixS: number | undefined): boolean {
   if (instance === undefined || sinceUnixS === undefined) return false;
   const { registeredUnixS, readOnly, readOnlyUpdatedUnixS } = instance;

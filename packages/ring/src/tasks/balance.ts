@@ -2,7 +2,10 @@ import type { InstanceDesc } from '../model/instance.ts';
 import { hashKey } from '../model/key.ts';
 import { TOKEN_SPACE } from '../model/tokens.ts';
 
-/** A key at an instance. Both prefer a smaller distance. */
+/**
+ * A key that is assigned to an instance. A key prefers the instance with the smallest distance, and a full instance
+ * keeps the keys with the smallest distances.
+ */
 interface Claim {
   readonly key: string;
   readonly distance: number;
@@ -14,11 +17,11 @@ interface Bin {
   readonly weight: number;
   readonly capacity: number;
   readonly claims: Claim[];
-  /** The best claim that it has had no room for. */
+  /** The nearest key that this instance has had to reject for lack of room. */
   rejected: Claim | undefined;
 }
 
-/** So many distances take about as long as one lookup in the ring. */
+/** Computing this many distances takes about as long as one lookup in the ring. */
 const DISTANCES_PER_LOOKUP = 10;
 
 /**
@@ -62,13 +65,14 @@ function binsOf(instances: readonly InstanceDesc[], keyCount: number): readonly 
       Math.ceil((keyCount * weight) / total),
       Math.floor((11 * keyCount * weight) / (10 * total)),
     );
-    // Mixed twice, or a key that equals an id would cancel its hash.
+    // The instance's hash is mixed twice. Otherwise a key that equals the instance's id would have the same hash, and
+    // their XOR would be 0.
     const hash = mix(mix(hashKey(instance.id)));
     return { instance, hash, weight, capacity, claims: [], rejected: undefined };
   });
 }
 
-/** Skips the bins that are known to have no room for the key. */
+/** The nearest bin for a key. Skips the bins that are known to have no room for the key. */
 function nearest(bins: readonly Bin[], key: string): { bin: Bin | undefined; distance: number } {
   const hash = mix(hashKey(key));
   let best: Bin | undefined;

@@ -6,15 +6,16 @@ const BACKOFF = { minMs: 100, maxMs: 30_000, maxRetries: 0 };
 export interface RetryOptions {
   readonly runtime: Runtime;
   readonly signal: AbortSignal;
-  /** Gets each error but those that only report the abort. It must not throw. */
+  /** Called with each error, except errors that only report the abort. It must not throw. */
   readonly report: (error: unknown) => void;
   /** The reason with which the signal of a call aborts when the call has thrown. Default: the error. */
   readonly reasonFor?: (error: unknown) => unknown;
 }
 
 /**
- * Calls a program's function until it returns or the signal aborts, with a backoff. Never rejects. The signal of a call
- * aborts with the given one, even after the call has returned, and when the call has thrown.
+ * Calls a program's function until it returns or the signal aborts, with a backoff. Never rejects. Each call gets a
+ * signal of its own. That signal aborts when the call throws, and when `signal` aborts, even if the call has already
+ * returned.
  */
 export async function retry(
   run: (signal: AbortSignal) => unknown,
@@ -36,7 +37,7 @@ export async function retry(
     if (signal.aborted) return;
     backoff ??= new Backoff(BACKOFF, runtime.random);
     if (runtime.clock.now() - startedAt > BACKOFF.maxMs) backoff.reset();
-    // It rejects only when the signal aborts, which ends the loop.
+    // The sleep rejects only when the signal aborts, which ends the loop.
     await sleep(runtime, backoff.nextDelayMs(), { signal }).catch(() => undefined);
   }
 }
