@@ -7,6 +7,7 @@ import { freePort } from '../../interop/harness/ports.ts';
 import { cpuMs, rssMiB } from '../../interop/harness/process-usage.ts';
 import { etcdBinary } from '../lib/etcd.ts';
 import { sized } from '../lib/quick.ts';
+import { imageFlags } from '../lib/server-flags.ts';
 import { verdict } from '../lib/verdict.ts';
 import { type Call, sendFrom } from './load.ts';
 
@@ -66,6 +67,7 @@ const ourCalls = (isDurable: boolean): Omit<Side, 'port' | 'server'> => ({
 async function ours(folder: string, isDurable: boolean): Promise<Side> {
   const port = await freePort();
   const node = await started(port, '/api/v1/kv', process.execPath, [
+    ...imageFlags('..'),
     '../apps/server/bin/ml-server.js',
     '-server.http-listen-address=127.0.0.1',
     `-server.http-listen-port=${port}`,

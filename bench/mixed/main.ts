@@ -1,8 +1,10 @@
 /**
- * What one of our members costs in a cluster of dskit's: `npx tsx bench/mixed/main.ts [NAME]`. It takes half an hour. A name
- * only prints that cluster. `ML_BENCH_RELEASE=<commit>` compares with another release than the newest.
+ * What one of our members costs in a cluster of dskit's: `npx tsx bench/mixed/main.ts [--warm] [NAME]`. It takes ten minutes.
+ * `--warm` measures the first cluster again after 20 minutes. With a name, only that cluster is measured and printed.
+ * `ML_BENCH_RELEASE=<commit>` compares with another release than the newest.
  */
 
+import { parseArgs } from 'node:util';
 import { versionOf } from '../../interop/harness/releases.ts';
 import { compileWorkers } from '../lib/compile.ts';
 import { buildGoPeer } from '../lib/go-peer.ts';
@@ -22,10 +24,20 @@ import {
 /** V8 is still compiling. */
 const COLD: Window = sized({ fromMs: 90_000, roundMs: 30_000 }, { fromMs: 1000, roundMs: 2000 });
 const WARM: Window = sized({ fromMs: 1_200_000, roundMs: 60_000 }, { fromMs: 4000, roundMs: 2000 });
+const {
+  values: options,
+  positionals: [only],
+} = parseArgs({ allowPositionals: true, options: { warm: { type: 'boolean', default: false } } });
 const TINY = { members: 2, instances: 3, tokens: 16 };
 const SHAPES: readonly (Shape & { readonly windows: readonly Window[] })[] = sized(
   [
-    { name: '50 members', members: 50, instances: 50, tokens: 128, windows: [COLD, WARM] },
+    {
+      name: '50 members',
+      members: 50,
+      instances: 50,
+      tokens: 128,
+      windows: options.warm ? [COLD, WARM] : [COLD],
+    },
     { name: '1,000 x 512', members: 2, instances: 1000, tokens: 512, windows: [COLD] },
     { name: 'TLS', members: 10, instances: 10, tokens: 128, hasTls: true, windows: [COLD] },
   ],
@@ -42,7 +54,6 @@ const COLUMNS: readonly (readonly [Side, string])[] = [
   ['earlierJoinKv', `\`joinKv\` of ${versionOf(RELEASE)}`],
   ['earlierObserver', `observer of ${versionOf(RELEASE)}`],
 ];
-const [, , only] = process.argv;
 
 compileWorkers();
 const peers = buildGoPeer();
@@ -60,7 +71,12 @@ const notes = [
   'Each side is a process that follows the ring of one cluster of dskit members, with default settings and heartbeats every 15 s.',
   'TLS (P-256 keys) has ten such members, and the large ring two, as each needs a third of a core. Bare Node only accepts and dials as often as the observer does.',
   `Cells have the share of a core and the RSS. The share is the median of ${RATE_ROUNDS} consecutive rounds of ${COLD.roundMs / 1000} s, from ${COLD.fromMs / 1000} s after the start. V8 is still compiling then.`,
-  `The warm row has the same processes in rounds of ${WARM.roundMs / 1000} s, from ${WARM.fromMs / 1000} s after the start. The observers are scraped only outside these windows.`,
+  'The observers start with the flags of their image, and are scraped only outside the rounds.',
+  ...(options.warm
+    ? [
+        `The warm row has the same processes in rounds of ${WARM.roundMs / 1000} s, from ${WARM.fromMs / 1000} s after the start.`,
+      ]
+    : []),
   '',
   `| cluster | ${COLUMNS.map(([, title]) => title).join(' | ')} | accepts, dials per second |`,
   `|${'---|'.repeat(COLUMNS.length + 2)}`,
@@ -69,7 +85,7 @@ const notes = [
 console.log(rows.join('\n'));
 const report = {
   title: 'One member in a dskit cluster',
-  command: 'npx tsx bench/mixed/main.ts',
+  command: `npx tsx bench/mixed/main.ts${options.warm ? ' --warm' : ''}`,
   peers,
   notes,
 };

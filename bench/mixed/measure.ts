@@ -15,6 +15,7 @@ import { workerFile } from '../lib/compile.ts';
 import { buildGo } from '../lib/go-peer.ts';
 import { Program } from '../lib/program.ts';
 import { isQuick, sized } from '../lib/quick.ts';
+import { imageFlags } from '../lib/server-flags.ts';
 import { medianRate, RATE_ROUNDS } from '../lib/statistics.ts';
 import type { Load } from './workers/bare.ts';
 
@@ -111,6 +112,7 @@ export async function measure(
   const observerOf = (checkout: string, httpPort: number): Child =>
     start(
       process.execPath,
+      ...imageFlags(checkout),
       join(checkout, 'apps/server/dist/main.js'),
       ...flags,
       '-server.http-listen-address=127.0.0.1',

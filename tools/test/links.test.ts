@@ -82,17 +82,17 @@ const SCRIPTS = new Set([
   // Commands of pnpm, and programs that it runs.
   ...['add', 'changeset', 'exec', 'install', 'run'],
 ]);
-/** The server's tests also have the flags of the products, and those of @ml/config have the flags of its examples. */
+/** The server's tests also have the flags of the products. */
 const FLAG_SOURCES = ALL_FILES.filter((path) =>
-  /^(apps\/\w+\/src|(apps\/server|packages\/config)\/test)\/|^docs\/reference\/(configuration|commands)\.md$/.test(
+  /^(apps\/\w+\/src|apps\/server\/test)\/|^docs\/reference\/(configuration|commands)\.md$/.test(
     path,
   ),
 )
   .map(read)
   .join('\n');
 
-/** The files, scripts and flags in a piece of code within a sentence that do not exist. */
-function missingIn(code: string): readonly string[] {
+/** The files, scripts and flags in inline code that do not exist. An example on the `page` may declare a flag. */
+function missingIn(code: string, page = ''): readonly string[] {
   const all = (pattern: RegExp) => Array.from(code.matchAll(pattern), ([, name = '']) => name);
   const isFile = (path: string) =>
     ALL_FILES.some(
@@ -106,7 +106,8 @@ function missingIn(code: string): readonly string[] {
     ),
     ...all(/\b(?:pnpm(?: run)?|npm run) ([a-z][\w:-]*)/g).filter((name) => !SCRIPTS.has(name)),
     ...[...all(/(?:^| )-([a-z][\w-]*(?:\.[\w-]+)+)(?=[= ]|$)/g), ...ownFlags].filter(
-      (flag) => !new RegExp(`${flag}(?![\\w-])`).test(FLAG_SOURCES),
+      (flag) =>
+        !new RegExp(`${flag}(?![\\w-])`).test(FLAG_SOURCES) && !page.includes(`flag: '${flag}'`),
     ),
   ];
 }
@@ -114,7 +115,7 @@ function missingIn(code: string): readonly string[] {
 test('each file, script and flag that a page names exists', () => {
   const missing = PAGES.flatMap((page) =>
     Array.from(proseOf(page).matchAll(/`([^`\n]+)`/g), ([, code = '']) =>
-      missingIn(code).map((name) => `${page}: ${name}`),
+      missingIn(code, read(page)).map((name) => `${page}: ${name}`),
     ).flat(),
   );
   expect(PAGES).toContain('bench/README.md');
