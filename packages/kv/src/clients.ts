@@ -2,5 +2,5 @@
 export { type MeteredKvOptions, meteredKv } from './client/metered.ts';
 export { type MultiKv, type MultiKvOptions, type MultiKvStore, multiKv } from './client/multi.ts';
 export { withKeyPrefix } from './client/prefix.ts';
-// Here too, for codecs and clients that must not load gossip.
+// Also exported from this entry point, for codecs and clients that must not load the gossip package.
 export { CodecError, KeyDeletedError } from './errors.ts';

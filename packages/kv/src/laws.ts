@@ -114,7 +114,8 @@ function associativity<T>(
   same: (law: string, left: T, right: T) => void,
 ): MergeLaw<T> {
   const name = 'merging is associative: the grouping of three values does not matter';
-  // Without it, a test that generates only two values would pass without checking this law.
+  // The previous call's `a`, which serves as the third value. Without it, a test that generates only two values would
+  // pass without checking this law.
   let previous: T | undefined;
   return {
     name,

@@ -3,7 +3,10 @@
  * others usually see a change within half a second.
  */
 export interface KvClient<T> {
-  /** For how many milliseconds changes may have gone unread because this process is busy. Only gossiped stores have it. */
+  /**
+   * For how many milliseconds changes may have gone unread because this process is busy. Only the clients of gossiped
+   * stores have this function.
+   */
   readonly behindMs?: (() => number) | undefined;
   /**
    * The value of a key as this member knows it, without tombstones; `undefined` if the key does not exist or was deleted.
@@ -20,12 +23,12 @@ export interface KvClient<T> {
    */
   delete(key: string): Promise<void>;
   /**
-   * Compare-and-swap: replaces a value only if nobody has written it since `update` read it. Otherwise `update` is called
-   * again with the new value, so it must be synchronous and have no side effects. To change nothing, return `undefined` or
-   * the value that it got. An error that it throws aborts the CAS and is rethrown.
+   * Compare-and-swap: replaces a value only if nobody has written it since `update` read it. Otherwise `update` is
+   * called again with the new value, so it must be synchronous and have no side effects. To change nothing, return
+   * `undefined` or the value that it got. An error that `update` throws aborts the CAS and is rethrown.
    *
-   * In a gossiped store this is atomic only within this process. Of concurrent changes to one item on several members, as
-   * in a partition, only one survives: in most types the last write wins. To count, use `MemberlistKv.counter`.
+   * In a gossiped store this is atomic only within this process. Of concurrent changes to one item on several members,
+   * as in a partition, only one survives: in most types the last write wins. To count, use `MemberlistKv.counter`.
    * @throws {CasConflictError} when every attempt lost to another write
    * @throws {KeyDeletedError} when the key was deleted recently
    */
@@ -36,7 +39,8 @@ export interface KvClient<T> {
   ): Promise<void>;
   /**
    * The current value, then the newest after each change. A slow reader skips intermediate values.
-   * @throws {IncompleteKeyError} as soon as a full store lacks the key, unless it is a ring
+   * @throws {IncompleteKeyError} as soon as the store may lack data of this codec because it is full. Keys that hold
+   * rings are exempt.
    */
   watchKey(key: string, options?: { readonly signal?: AbortSignal }): AsyncIterable<T | undefined>;
   /**

@@ -11,7 +11,7 @@ import { PrefixWatch } from './prefix-watch.ts';
 const CAS_ATTEMPTS = 10;
 const DEFAULT_WATCH_PREFIX_BUFFER_SIZE = 128;
 
-/** The encoded value of one key. Each write makes a new one. */
+/** The encoded value of one key. Each write creates a new cell. */
 interface Cell {
   readonly bytes: Uint8Array;
   /** Grows with every write to the store. */
@@ -53,7 +53,10 @@ export class InMemoryStore {
 export interface InMemoryKvOptions {
   /** Clients over one store see each other's writes. Default: a new store. */
   readonly store?: InMemoryStore;
-  /** While more keys than this wait for the reader of a `watchPrefix`, those that came and went unseen are skipped. Default 128. */
+  /**
+   * While more keys than this wait for the reader of a `watchPrefix`, keys that were created and deleted again before
+   * the reader saw them are skipped. Default 128.
+   */
   readonly watchPrefixBufferSize?: number;
 }
 
@@ -83,7 +86,7 @@ export function inMemoryKv<T>(codec: Codec<T>, options: InMemoryKvOptions = {}):
         const next = update(current);
         if (next === undefined || next === current) return;
         refuseAsyncUpdate(key, next);
-        // The update itself can have written the key.
+        // A conflict is possible even here, because `update` itself can have written the key.
         if (store.get(key) !== before) continue;
         const value = codec.normalize?.(next, current) ?? next;
         store.set(key, synchronous(codec.encode(value), "the codec's encode()"));

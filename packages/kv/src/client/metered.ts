@@ -10,12 +10,12 @@ type Operation = 'GET' | 'CAS' | 'List' | 'Delete' | 'WatchKey' | 'WatchPrefix';
 type Durations = Histogram<'operation' | 'status_code' | 'type' | 'role'>;
 
 export interface MeteredKvOptions {
-  /** Gets `kv_request_duration_seconds`. Add the label `kv_name` with `withMetricPrefix` of @ml/metrics. */
+  /** Where to register `kv_request_duration_seconds`. Add the label `kv_name` with `withMetricPrefix` of @ml/metrics. */
   readonly metrics: Registerer | PromRegistry;
   readonly clock: Clock;
   /** The kind of store: `memberlist`, `inmemory` or `multi`. */
   readonly type: string;
-  /** Which store of a {@link multiKv} it is; `primary` without one. */
+  /** Which store of a {@link multiKv} this client is. Use `primary` if there is no multi client. */
   readonly role: 'primary' | 'secondary';
 }
 

@@ -177,7 +177,8 @@ class MultiClient<T> implements MultiKv<T> {
   ): AsyncGenerator<{ readonly key: string; readonly value: T | undefined }> {
     const known = new Set<string>();
     let hasSwitched = false;
-    // After a switch the reader holds the state of the other store.
+    // After a switch, the reader's view comes from the previous store. So the keys that the new primary lacks are
+    // reported as deleted, and all its existing keys are yielded again.
     const changes = this.#watch(options?.signal, async function* (client, signal) {
       const includeExisting = hasSwitched || options?.includeExisting === true;
       hasSwitched = true;

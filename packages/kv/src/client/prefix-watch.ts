@@ -43,12 +43,15 @@ export class PrefixWatch implements Watcher {
     this.#wakeUps.push(true);
   }
 
-  /** Ends {@link changes} after those that wait. */
+  /** Ends {@link changes} once the pending changes have been yielded. */
   close(): void {
     this.#wakeUps.close();
   }
 
-  /** Each changed key with what `read` gives for it when the reader is ready, the longest waiting first. */
+  /**
+   * Yields each changed key, the longest waiting first. Its value is read with `read` only when the reader is ready for
+   * it.
+   */
   async *changes<T>(
     read: (key: string) => T | undefined,
     signal: AbortSignal | undefined,
@@ -67,7 +70,10 @@ export class PrefixWatch implements Watcher {
     }
   }
 
-  /** Skips keys that came and went unseen. Without this, a stalled reader would hold every key that ever existed. */
+  /**
+   * Drops the pending keys that were created and deleted again before the reader saw them. Without this, a stalled
+   * reader would hold every key that ever existed.
+   */
   #sweep(): void {
     const { exists, bufferSize, onSkipped } = this.#options;
     for (const key of this.#pending) {

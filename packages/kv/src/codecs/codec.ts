@@ -15,8 +15,8 @@ export interface Codec<T> {
   encode(value: T): Uint8Array;
   /**
    * Decodes a value. The bytes are untrusted: allocate no more than they can fill, and retain no part of `bytes`.
-   * @param known the value that the result will be merged into, if there is one. Parts that the bytes only repeat may be
-   * taken from it or left out. The merge must have the same result as without `known`.
+   * @param known the value that the result will be merged into, if there is one. Parts that the bytes only repeat may
+   * be taken from `known` or left out. The merge must have the same result as without `known`.
    * @param onSkipped called once if some items cannot be used. One bad item should not invalidate the whole value.
    * @throws {CodecError} when the bytes are not a value of this type
    */
@@ -32,8 +32,9 @@ export interface Codec<T> {
    */
   check?(change: T): void;
   /**
-   * Bytes that are the same for two values exactly if the values are equal, apart from the timestamps of {@link heartbeats}. A
-   * push/pull compares their digests. Default: the encoding. If that depends on the order of writes, equal values are sent too.
+   * Bytes that are the same for two values exactly if the values are equal, apart from the timestamps of
+   * {@link heartbeats}. A push/pull compares their digests. Default: the encoding. If the encoding depends on the order
+   * of writes, equal values get different digests, and are sent needlessly.
    */
   canonical?(value: T): Uint8Array;
   /** Default: the items have no heartbeats. */

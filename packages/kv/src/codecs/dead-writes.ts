@@ -4,15 +4,21 @@ import { EMPTY_TABLE, type ItemTable } from './item-table.ts';
 import type { LwwItem, WriteId } from './lww-item.ts';
 import { Ranges } from './ranges.ts';
 
-/** An eighth of the store's default size: about 40,000 processes that have written. */
+/**
+ * The size limit of the rows for writers. It is an eighth of the store's default size, and enough for about 40,000
+ * processes that have written.
+ */
 const MAX_WRITER_BYTES = 2 * 1024 * 1024;
-/** Keys have a limit of their own, so that deleted defaults push out no writer. */
+/** The rows for keys have a size limit of their own, so that deleted default values do not push out the rows for writers. */
 const MAX_KEY_BYTES = 1024 * 1024;
 /** What an encoded row takes at most beside its name, and what a range usually takes. */
 const ROW_BYTES = 32;
 const RANGE_BYTES = 6;
 
-/** A writer or a key, when its last write died, and the dead numbers. */
+/**
+ * The name of a writer or a key, the time at which its most recent write was replaced or deleted, and the numbers of
+ * its dead writes. For a key, the numbers are timestamps.
+ */
 export type Row = readonly [name: string, unixMs: number, numbers: Ranges];
 
 type RowsJson = readonly [
@@ -22,16 +28,20 @@ type RowsJson = readonly [
 
 export type DeadWritesJson = readonly [writers: RowsJson, keys: RowsJson];
 
-/** A name for this process as a writer. It is never saved, so no copy of a file can make two writes share a number. */
+/**
+ * A name for this process as a writer. A process never takes its name from a file, so copying a file cannot make two
+ * writes share a name and a number.
+ */
 export function newWriterName({ clock, random }: Pick<Runtime, 'clock' | 'random'>): string {
   return Math.abs(clock.unixMs()).toString(36) + random.int(2 ** 32).toString(36);
 }
 
 /**
- * The writes that have been replaced or deleted. Immutable.
+ * The *dead* writes: those that have been replaced or deleted. Immutable.
  *
- * Each process numbers its writes 1, 2, 3, …, so its dead ones form a few ranges, with a gap for each that is still alive.
- * The size thus follows the number of writers, not of deletes. A write without a number is remembered by its key and its time.
+ * Each process numbers its writes 1, 2, 3, …, so its dead writes form a few ranges, with a gap for each write that is
+ * still current. The size thus depends on the number of writers, not on the number of deletes. A write without a number
+ * is remembered by its key and its time.
  */
 export class DeadWrites {
   readonly #writers: Rows;
@@ -60,7 +70,7 @@ export class DeadWrites {
     return this.#keys.get(key).has(unixMs);
   }
 
-  /** The same object if the rows add nothing. */
+  /** A copy with these rows added. Returns the same object if the rows add nothing. */
   with(writers: readonly Row[], keys: readonly Row[]): DeadWrites {
     return this.#of(this.#writers.with(writers), this.#keys.with(keys));
   }
@@ -70,12 +80,15 @@ export class DeadWrites {
     return this.#of(this.#writers.union(other.#writers), this.#keys.union(other.#keys));
   }
 
-  /** With `base`, only the ranges that it lacks. */
+  /** With `base`, only the ranges that `base` lacks are included. */
   toJson(base: DeadWrites = NO_DEAD_WRITES): DeadWritesJson {
     return [this.#writers.toJson(base.#writers), this.#keys.toJson(base.#keys)];
   }
 
-  /** A line for each row, for digests. The times are left out, because members with equal numbers do not exchange them. */
+  /**
+   * A line for each row, for digests. The times are left out, because members that have the same numbers do not
+   * exchange their times, which may therefore differ.
+   */
   lines(): readonly string[] {
     return this.toJson().flatMap(([, ...rows]) =>
       rows.map(([name, , gaps]) => JSON.stringify([name, gaps])),
@@ -87,7 +100,10 @@ export class DeadWrites {
   }
 }
 
-/** Immutable rows of a limited size. Beyond the limit, those that changed longest ago are dropped, and all members drop the same. */
+/**
+ * Immutable rows of a limited size. Beyond the limit, the rows that changed longest ago are dropped, and all members
+ * drop the same rows.
+ */
 class Rows {
   bytes = 0;
   readonly #maxBytes: number;
@@ -104,7 +120,10 @@ class Rows {
     return item?.type === 'value' ? item.value : Ranges.none;
   }
 
-  /** Adds deaths that this member has seen. A slow clock must not date one into the dropped rows. */
+  /**
+   * Adds dead writes that this member has seen. Their times are raised above that of the dropped rows, so that a slow
+   * clock cannot get a new row dropped at once.
+   */
   with(rows: readonly Row[]): Rows {
     if (rows.length === 0) return this;
     const floor = this.#droppedUnixMs + 1;
@@ -162,7 +181,7 @@ class Rows {
     for (const [name, item] of changed)
       next.bytes += sizeOf(name, item?.value ?? Ranges.none) - sizeOf(name, this.get(name));
     if (next.bytes <= this.#maxBytes) return next;
-    // Finding the oldest takes a sort, so an eighth goes at once.
+    // Finding the oldest rows needs a sort, so an eighth of all rows is dropped at once.
     const times = next.#table.values.sortedTimes();
     return next.#merged([], times[times.length >> 3]);
   }

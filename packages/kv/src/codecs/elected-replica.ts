@@ -43,7 +43,7 @@ export class ElectedReplica implements Mergeable<ElectedReplica> {
     return { value: incoming, change: incoming };
   }
 
-  /** One name for the whole value, so that a queued message is never replaced by a different one. */
+  /** One name for the whole value, so that a queued broadcast is never invalidated by the broadcast of a different value. */
   mergeContent(): readonly string[] {
     const { replica, receivedUnixMs, deletedUnixMs, electedUnixMs } = this;
     return replica === '' ? [] : [`${replica} ${receivedUnixMs} ${deletedUnixMs} ${electedUnixMs}`];

@@ -2,7 +2,7 @@ import { errorMessage } from '@ml/runtime';
 import { decodeKeyValuePair } from './key-value-pair.ts';
 
 const LENGTH_BYTES = 4;
-/** Pairs in a full state. Those after them are not read, because 64 MiB can hold millions of empty ones. */
+/** The most pairs that are read from a full state. The limit is needed because 64 MiB can hold millions of empty pairs. */
 const MAX_PAIRS = 100_000;
 
 /** Joins encoded pairs to a full state for a push/pull: each has its length in front, big-endian. K-9 */
@@ -21,7 +21,7 @@ export function joinPairs(pairs: readonly Uint8Array[]): Uint8Array {
 
 /** The pairs of a full state. */
 export interface SplitState {
-  /** Views of the state, not copies. If the state is malformed or too long, the pairs before that. K-10 */
+  /** Views of the state, not copies. If the state is malformed or too long, these are the pairs before the fault. K-10 */
   readonly pairs: readonly Uint8Array[];
   /** What is wrong with the state; `undefined` if it is whole. */
   readonly problem: string | undefined;

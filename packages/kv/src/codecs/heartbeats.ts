@@ -1,4 +1,7 @@
-/** One item of a value, reduced to what a heartbeat vector carries. */
+/**
+ * One item of a value, reduced to what a *heartbeat vector* carries. A heartbeat vector is a compact message that lists
+ * the newest timestamp of each item, and is gossiped instead of the whole items.
+ */
 export interface Heartbeat {
   /** A signed 32-bit hash of the item's name. */
   readonly id: number;
@@ -9,11 +12,12 @@ export interface Heartbeat {
 
 /** Lets the store gossip only the timestamps of items that are rewritten regularly, as the entries of a ring are. K-81 */
 export interface HeartbeatCodec<T> {
-  /** Those of all items but tombstones. */
+  /** The heartbeats of all items except tombstones. */
   of(value: T): readonly Heartbeat[];
   /**
-   * Applies the heartbeats that are newer than their items. `change` has the items that match, with their new timestamps.
-   * `missing` has the ids of those that are absent, differ or are tombstones, and may have those that differ at the same timestamp.
+   * Applies the heartbeats that are newer than their items. `change` has the items whose checksums match, with their
+   * new timestamps. `missing` has the ids of the newer heartbeats whose items are absent, have another checksum or are
+   * tombstones. It may also list items that have the same timestamp but another checksum.
    */
   raise(
     value: T,
@@ -26,7 +30,10 @@ export interface HeartbeatCodec<T> {
 /** How a program writes its heartbeats under one key. */
 export interface HeartbeatWriter {
   readonly periodMs: number;
-  /** How long one may take to reach all members. Below a second, they are broadcast. */
+  /**
+   * How long a heartbeat may take to reach all members. If this is below a second, heartbeats are broadcast instead of
+   * sent in vectors.
+   */
   readonly maxDelayMs: number;
   hasEnded(): boolean;
   /**

@@ -43,7 +43,10 @@ export class ItemTable<T> {
     return this.with(this.tombstones.cellsBefore(limitUnixMs).map(({ name }) => [name, undefined]));
   }
 
-  /** In the order of insertion. With `base`, only those that it does not share: few, if this table was made from it. */
+  /**
+   * The cells in the order of insertion. With `base`, only the cells that this table does not share with `base`, which
+   * are few if this table was derived from `base`.
+   */
   cells(base: ItemTable<T> = EMPTY_TABLE): readonly Cell<T>[] {
     const cells = this.tombstones.cellsNotIn(base.tombstones, this.values.cellsNotIn(base.values));
     return cells.sort((a, b) => a.position - b.position);

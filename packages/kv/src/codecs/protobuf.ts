@@ -29,7 +29,7 @@ export interface ProtobufCodecOptions<T> {
 /**
  * A codec that writes protobuf messages and compresses them with snappy. As `codec.NewProtoCodec` in dskit. K-3
  *
- * A value that came from `decode` is relayed as the message that it came in, with the fields that this member's schema
+ * A value that came from `decode` is relayed as the original message, including the fields that this member's schema
  * lacks. If `merge` builds a new value from parts of two, each part has to keep its own bytes.
  */
 export function protobufCodec<T>(options: ProtobufCodecOptions<T>): Codec<T> {
@@ -48,7 +48,8 @@ export function protobufCodec<T>(options: ProtobufCodecOptions<T>): Codec<T> {
     const encoded = encode(value);
     const original = received.get(Object(value));
     if (original === undefined || sameBytes(original, encoded)) return encoded;
-    // The two also differ if the program has modified the value since.
+    // The encodings also differ if the program has modified the value since it was decoded. The original is used only
+    // if the value is unmodified.
     return sameBytes(encode(decode(original)), encoded) ? original : encoded;
   };
   return {

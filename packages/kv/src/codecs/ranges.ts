@@ -1,4 +1,4 @@
-/** A change copies one block, so a larger one is split. In bounds, of which a range has two. */
+/** The most bounds in one block (a range has two bounds). A larger block is split, because each change copies one block. */
 const MAX_BLOCK = 256;
 
 /** Sorted ranges, both ends included: from, to, from, to, … No two ranges touch. */
@@ -10,7 +10,7 @@ export class Ranges {
 
   /** The number of ranges. */
   readonly size: number;
-  /** None is empty. */
+  /** The ranges in ascending order, divided into blocks. No block is empty. */
   readonly #blocks: readonly Bounds[];
 
   private constructor(blocks: readonly Bounds[], size: number) {
@@ -35,7 +35,10 @@ export class Ranges {
     );
   }
 
-  /** Each bound as its distance from the lowest value that it could have. These numbers are far shorter than the bounds. */
+  /**
+   * Delta-encodes the ranges: each bound is given as its distance from the lowest value that it could have. These
+   * numbers are far shorter than the bounds.
+   */
   toGaps(): readonly number[] {
     const bounds = this.#blocks.flat();
     return bounds.map((bound, at) => bound - (bounds[at - 1] ?? -2) - spacingAt(at));
@@ -56,7 +59,10 @@ export class Ranges {
     return union;
   }
 
-  /** The whole ranges of which `base` lacks a part. Quick if this set was made from `base`. */
+  /**
+   * The ranges of this set, each in full, that `base` does not cover completely. Fast if this set was derived from
+   * `base`.
+   */
   notIn(base: Ranges): Ranges {
     return base.size === 0 ? this : Ranges.#ofBounds(this.#boundsNotIn(base));
   }
@@ -100,7 +106,10 @@ export class Ranges {
   }
 }
 
-/** A range starts at least 2 after the end of the last one, and may end where it starts. */
+/**
+ * The least distance of a bound from the previous bound. A range starts at least 2 after the end of the previous range,
+ * and may end where it starts.
+ */
 function spacingAt(position: number): number {
   return position % 2 === 0 ? 2 : 0;
 }

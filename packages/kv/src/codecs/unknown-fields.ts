@@ -1,5 +1,6 @@
-// protobufjs keeps the fields that a message type lacks in the property `$unknowns`, but version 7 drops them, and so does a
-// second copy of version 8. These functions do that work instead, by walking a message and its bytes side by side.
+// protobufjs keeps the fields that a message type lacks in the property `$unknowns`, but version 7 drops them. They are
+// also lost if the type comes from a second installed copy of version 8. In those cases these functions keep the
+// fields, by walking a message and its bytes side by side.
 import { ProtobufReader, ProtobufWriter } from '@ml/wire';
 import protobuf, { type Field, type Type } from 'protobufjs';
 import { isObject, messageTypeOf } from './message-fields.ts';
@@ -17,7 +18,7 @@ export interface Encoded {
 
 interface EncodedField {
   readonly number: number;
-  /** With the tag. */
+  /** The encoded field, including its tag. */
   readonly raw: Uint8Array;
   /** The message that the field holds. In a map, `key` is the field of the entry's key. */
   readonly nested?: (Encoded & { readonly key?: Uint8Array }) | undefined;
@@ -46,7 +47,8 @@ export function withUnknowns(encoded: Encoded): Uint8Array {
       const { key } = nested;
       writer.message(number, () => writer.raw(key).bytes(MAP_VALUE, withUnknowns(nested), true));
     } else if (nested !== undefined) writer.bytes(number, withUnknowns(nested), true);
-    // A second copy of version 8 has written the unknown fields too.
+    // Copies only known fields. A second copy of protobufjs 8 has already written the unknown fields, which are
+    // appended below.
     else if (encoded.type.fieldsById[number] !== undefined) writer.raw(raw);
   }
   for (const raw of unknownsOf(encoded.message)) writer.raw(raw);
@@ -97,7 +99,7 @@ function keyText(raw: Uint8Array, keyType: string): string {
   return String(Reflect.apply(Reflect.get(reader, keyType), reader, []));
 }
 
-/** A reader that stands after the field's tag. */
+/** A reader that is positioned after the field's tag. */
 function valueIn(raw: Uint8Array): protobuf.Reader {
   return protobuf.Reader.create(raw).skip();
 }

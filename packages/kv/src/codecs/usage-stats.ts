@@ -69,7 +69,7 @@ const RFC_3339 =
 function isRfc3339(text: string): boolean {
   const day = RFC_3339.exec(text)?.[1];
   if (day === undefined || Number.isNaN(Date.parse(text))) return false;
-  // Date reads 30 February as 1 March.
+  // A round trip detects impossible days, since Date silently turns 30 February into a day in March.
   return new Date(day).toISOString().startsWith(day);
 }
 

@@ -5,7 +5,10 @@ import { CodecError } from '../errors.ts';
 import { checkValueKey, jsonOfValue } from '../values/limits.ts';
 import { type Lease, Leases } from './leases.ts';
 
-/** All ephemeral values are one key of the store. No values file has it, and the store's limits do not count it. */
+/**
+ * All ephemeral values are stored under this one key. The key is not saved in values files, and does not count against
+ * the store's limits.
+ */
 export const EPHEMERAL_KEY = 'ml/ephemeral';
 const ID = 'ml-ephemeral';
 
@@ -79,7 +82,10 @@ function readLease(reader: ProtobufReader): readonly [string, Lease] {
   return [key, { writtenUnixMs, json, member, startedUnixMs, endsUnixMs, dropUnixMs }];
 }
 
-/** @throws if no member can have written the lease */
+/**
+ * Validates a received lease.
+ * @throws if the lease is malformed, so that no correct member can have written it
+ */
 function check(key: string, lease: Lease, known: Lease | undefined): void {
   const { writtenUnixMs, endsUnixMs, dropUnixMs, startedUnixMs, json } = lease;
   const times = [writtenUnixMs, endsUnixMs, dropUnixMs, startedUnixMs];

@@ -9,10 +9,10 @@ import {
 
 type Settings = Required<MemberlistKvSettings> & { readonly gossip: GossipConfig };
 
-/** Whether some settings contradict each other, and the message. It must suit options, flags and YAML keys alike. */
+/** Whether some settings contradict each other, and the message. The message must suit options, flags and YAML keys alike. */
 type Rule = readonly [applies: (settings: Settings) => boolean, message: string];
 
-/** These cost time at most. */
+/** Contradictions that at worst cost time. */
 const WARNINGS: readonly Rule[] = [
   [
     ({ minJoinBackoffMs, maxJoinBackoffMs }) => minJoinBackoffMs > maxJoinBackoffMs,
@@ -37,7 +37,7 @@ const WARNINGS: readonly Rule[] = [
   ],
 ];
 
-/** With these, members give wrong answers. */
+/** Contradictions with which members give wrong answers. */
 const FAULTS: readonly Rule[] = [
   [
     ({ tombstoneTimeoutMs, gossip }) =>
@@ -60,8 +60,8 @@ export function kvContradictions(given: Given): readonly string[] {
 }
 
 /**
- * For `joinKv()`. The store itself only warns, since dskit takes these settings: a server inherits them from a product,
- * and a scenario may test them.
+ * For `joinKv()`. The store itself only warns, since dskit accepts these settings: a server inherits them from a
+ * product, and a scenario may test them.
  * @throws {KvOptionsError} for a contradiction with which members give wrong answers
  */
 export function refuseContradictions(given: Given): void {

@@ -26,7 +26,7 @@ import type { ValuesCopy } from './values-copy.ts';
 import type { ValuesRefusal } from './values-refusal.ts';
 
 const MINUTE_MS = 60_000;
-/** Unknown codecs that are named in the log. */
+/** The most unknown codecs that are named in the log. */
 const MAX_LOGGED_CODECS = 100;
 
 interface Message extends ReceivedPair {
@@ -64,7 +64,10 @@ export interface DelegateMember {
   pullFrom(ip: string): Promise<void>;
 }
 
-/** What a pair came in: a gossip message, a sync packet, a scheduled push/pull, this member's first join, or a later join. */
+/**
+ * The kind of message in which a pair arrived: a gossip message, a sync packet, a scheduled push/pull, this member's
+ * first join, or a later join.
+ */
 type Carrier = 'gossip' | 'direct' | 'state' | 'join' | 'laterJoin';
 
 /**
@@ -77,7 +80,10 @@ export class KvDelegate implements Delegate, Disposable {
   readonly #options: DelegateOptions;
   readonly #member: DelegateMember;
   readonly #log: LimitedLog;
-  /** A member of a newer version can send values of an unknown codec for days. K-24 */
+  /**
+   * The unknown codecs that have been logged. Each is logged once, because a member of a newer version can send such
+   * values for days. K-24
+   */
   readonly #loggedCodecs = new Set<string>();
   readonly #opaque: OpaquePairs | undefined;
   readonly #queue: MergeQueue;
@@ -113,7 +119,10 @@ export class KvDelegate implements Delegate, Disposable {
     return this.#queue.isMergingState;
   }
 
-  /** Whether the pair that is being merged is part of a newcomer's first copy, which is news to no other member. */
+  /**
+   * Whether the pair that is being merged is part of the first full state that this member copies after its start. The
+   * other members have such pairs already.
+   */
   get isInFirstCopy(): boolean {
     return this.#isInFirstCopy;
   }
@@ -265,7 +274,7 @@ export class KvDelegate implements Delegate, Disposable {
     );
     switch (result.type) {
       case 'changed':
-        // The history is to show repetitions too.
+        // With the history enabled, duplicates are not filtered out, because the history should show them too.
         if (message.via === 'gossip' && !this.#member.store.history.enabled)
           this.#recent.add(bytes);
         break;
@@ -299,7 +308,8 @@ export class KvDelegate implements Delegate, Disposable {
     }
     if (this.#member.refusal?.drops(pair, from)) return undefined;
     if (pair.codec === OVERFLOW_MARK) {
-      // A member that has joined gets the missing values from their holders, or refuses them itself.
+      // The sender's store is incomplete. That matters only while this member is joining: a member that has joined gets
+      // the missing values from the members that hold them, or notices by itself that it has no room.
       if (this.#member.joining.waitingFor !== undefined)
         for (const id of codecsInMark(pair)) this.#member.store.noteGap(id);
       return undefined;
@@ -322,10 +332,12 @@ export class KvDelegate implements Delegate, Disposable {
     if (this.#opaque === undefined || pair.codec === '' || store.get(pair.key) !== undefined)
       return;
     if (refusal?.hasMetProgram) return;
-    // A program's gossip can arrive before the news of its member. A full state arrives after its list of members.
+    // With `refusesValues`, a new unknown key is kept only from a full state. Gossip could come from a program whose
+    // member we have not heard of yet, whereas a full state arrives after its list of members.
     if (refusal && (carrier === 'gossip' || carrier === 'direct') && !this.#opaque.has(pair.key))
       return;
-    // A join can carry the copies of another member. Two members that rejoin each other must not keep those alive.
+    // Ignores the pairs of later joins, which can be the sender's own undecoded copies. Two members that rejoin each
+    // other would otherwise keep those copies alive forever.
     if (carrier === 'laterJoin') return;
     const isWhole = carrier === 'state' || (carrier === 'join' && !this.#opaque.has(pair.key));
     this.#opaque.add(pair, bytes, isWhole);

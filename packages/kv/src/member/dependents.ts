@@ -30,7 +30,10 @@ export class Dependents {
     return this.#all.size === 0;
   }
 
-  /** One that comes after {@link leave} or {@link stop} gets that call at once. */
+  /**
+   * Adds a dependent. If the store has already been told to {@link leave} or {@link stop}, the new dependent gets that
+   * call at once.
+   */
   add(dependent: StoreDependent): Disposable {
     this.#all.add(dependent);
     if (this.#isStopped) dependent.stop();
@@ -42,7 +45,10 @@ export class Dependents {
     for (const dependent of this.#all) dependent.onReceived?.(key, value);
   }
 
-  /** Of several calls, the one whose limit ends first counts. 0: no limit. Never rejects. */
+  /**
+   * Tells all dependents to leave, and waits for them. If it is called several times, the limit that ends first counts.
+   * 0: no limit. Never rejects.
+   */
   async leave(limitMs: number, timers: Timers = this.#runtime.timers): Promise<void> {
     using limit = timeoutSignal({ timers }, { limitMs, what: 'leaving the rings' });
     using _expiry = onAbort(limit.signal, ({ reason }) => this.#deadline.abort(reason));

@@ -10,15 +10,21 @@ import type { KvStore } from '../store/store.ts';
 import { Unconfirmed } from '../store/unconfirmed.ts';
 import { takesShares } from '../sync/protocol.ts';
 
-/** After this time the next peer is asked as well. Otherwise one that hangs would use up the whole timeout. */
+/** After this time the next peer is asked as well. Otherwise a peer that hangs would use up the whole timeout. */
 const HEDGE_MS = 1000;
-/** The first pass covers the store, and each further one what was written during the last. */
+/** The first pass covers the whole store. Each further pass covers the keys that were written during the previous pass. */
 const MAX_PASSES = 4;
 /** The wait after a round without progress. It doubles each time. */
 const FIRST_WAIT_MS = 50;
-/** Such rounds before giving up. Peers that are gone or refuse a value should not hold up a shutdown. */
+/**
+ * How many rounds without progress are tried before giving up. Peers that are gone or refuse a value should not hold up
+ * a shutdown.
+ */
 const MAX_IDLE_ROUNDS = 4;
-/** The same if a peer cuts its streams, as it does for a few seconds after a burst has used up our CPU budget. G-57 */
+/**
+ * The higher limit on such rounds if a peer aborts our streams. A peer does that for a few seconds after a burst has
+ * used up the CPU budget that it gives our address. G-57
+ */
 const MAX_BUSY_ROUNDS = 10;
 const MAX_WAIT_MS = 2000;
 /** If one peer lacks this many items, gossip has lost a burst, and further peers get our state too. */
@@ -39,8 +45,9 @@ interface FinalPushParts {
  * Pushes the store to peers until their full states show all of it. Gossip is not enough: queues on both sides drop
  * changes, and nothing is acknowledged. Never rejects.
  *
- * Call it after the leave is announced, and it counts only peers that have not announced theirs. Otherwise two members that
- * leave together could confirm each other's writes. For the same reason it covers the writes of others too. K-66
+ * Call it after this member has announced its leave. Only peers that have not announced a leave of their own count.
+ * Otherwise two members that leave together could confirm each other's writes. For the same reason the push covers the
+ * writes of other members too. K-66
  */
 export async function finalPush(
   parts: FinalPushParts,
@@ -76,7 +83,10 @@ function others(memberlist: Memberlist): readonly Member[] {
 class FinalPush {
   readonly #parts: FinalPushParts;
   readonly #unconfirmed: Unconfirmed;
-  /** In the order in which they are asked. All but the last may be down, be observers or lack a codec. */
+  /**
+   * The peers, in the order in which they are asked. Several are needed, because a peer may be down, be an observer or
+   * lack a codec.
+   */
   readonly #members: readonly Member[];
   readonly #pushedTo = new Set<Member>();
   readonly #asking = new Map<Member, Promise<unknown>>();
@@ -139,7 +149,8 @@ class FinalPush {
     try {
       if (!(await this.#needsPush(peer))) return;
       await this.#push(peer);
-      // A peer answers a push/pull before it merges it.
+      // Pulls again to confirm the push. The answer to the push itself proves nothing, because a peer answers a
+      // push/pull before it merges it.
       await this.#needsPush(peer);
     } catch (error) {
       if (this.#parts.signal.aborted) return;
@@ -152,7 +163,7 @@ class FinalPush {
   async #needsPush(peer: Member): Promise<boolean> {
     const { memberlist, runtime, signal } = this.#parts;
     const state = await untilAborted(memberlist.pullState(peer), signal, WHAT);
-    // The answer also says whether the peer has left.
+    // Checks again, because the pulled state also tells whether the peer has left.
     if (!this.#stays(peer)) return false;
     const lacking = this.#unconfirmed.confirm(state, runtime.clock.unixMs());
     this.#wasBurst ||= lacking >= BURST_ITEMS;

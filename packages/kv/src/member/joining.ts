@@ -70,7 +70,7 @@ export class Joining implements Disposable {
   readonly schedule: JoinSchedule;
   /** Undefined for a member that refuses values. */
   readonly valuesCopy: ValuesCopy | undefined;
-  /** Set if this member has met an outdated one before it joined. */
+  /** Set if this member has met a member of an incompatible old release before it joined. */
   outdated: OutdatedMemberError | undefined;
   readonly #options: JoiningOptions;
   readonly #member: JoiningMember;
@@ -106,7 +106,7 @@ export class Joining implements Disposable {
       mayBeSeed: options.mayBeSeed === true,
       attemptLimitMs:
         startAfterFirstAnswer && !options.abortIfFastJoinFails ? ATTEMPT_LIMIT_MS : undefined,
-      // A member that gossips as dskit does also starts as dskit does.
+      // With `newsAtOnce` off, the member behaves as dskit does, which also means that it ignores seeds that refuse it.
       heedsRefusals: gossip.newsAtOnce,
       signal: member.stopping,
       join: (addresses, wait) => member.requireMemberlist().join(addresses, wait),
@@ -165,7 +165,10 @@ export class Joining implements Disposable {
     while (this.#member.delegate.isMergingState) await sleep(this.#options.runtime, 0);
   }
 
-  /** Call it for each state of a peer. One that cannot be decoded is no join: the member would read its values as absent. */
+  /**
+   * Call it for each full state of a peer. A state that cannot be decoded does not count as a join, because the member
+   * would read the state's values as absent.
+   */
   onState(state: SplitState, from: Address): void {
     if (this.#waitingFor === undefined) return;
     this.valuesCopy?.onState(from);
@@ -181,7 +184,10 @@ export class Joining implements Disposable {
     }
   }
 
-  /** An outdated member stays out of a running cluster. A newcomer that meets one fails, so that a deploy stops at its first replica. */
+  /**
+   * Refuses a member of an incompatible old release, which keeps it out of a running cluster. If this member is itself
+   * still joining, it fails instead, so that a rolling deploy stops at its first new process.
+   */
   refuseAlive(peer: Member): string | undefined {
     const member = this.#member;
     if (!member.speaksSync || peer.name === member.name || !isOutdated(peer))
@@ -191,7 +197,7 @@ export class Joining implements Disposable {
     if (this.waitingFor !== undefined && this.outdated === undefined) {
       this.outdated = err;
       this.#update();
-      // Not within this call, which the protocol core makes.
+      // Fails in a later turn, because this method is called from within the protocol core.
       if (member.lifecycle.running)
         this.#failure = this.#options.runtime.timers.after(0, () => void member.fail(err));
     }
@@ -205,7 +211,10 @@ export class Joining implements Disposable {
     this.valuesCopy?.[Symbol.dispose]();
   }
 
-  /** Another member may know of deletes that this one's file lacks, so only an operator can say that none is left. */
+  /**
+   * The hint for a lone member that has a values file. Another member may know of deletes that the file lacks, so only
+   * an operator can decide that no other member is left.
+   */
   #survivorHint(): string {
     const { isAlone, values } = this.#member;
     return isAlone && values.hasLoadedFile && this.seeds.entries.length > 0 ? SURVIVOR_HINT : '';

@@ -20,9 +20,10 @@ interface KnownSeedsMember {
 }
 
 /**
- * Joins the seeds that a newcomer knows as members, once it has a few full states. Those can all be incomplete, because their
- * senders may lack a codec. So the newcomer asks each further seed for its digests, and copies only what they show to be missing.
- * Go members, observers and seeds that hold values of an unknown codec give no digests, and get full states. K-87
+ * Joins the seeds that a new member already knows as members, once it has copied a few full states. Those states can
+ * all be incomplete, because their senders may lack a codec. So the newcomer asks each further seed for its digests,
+ * and copies only what they show to be missing. Go members, observers and seeds that hold values of an unknown codec
+ * give no digests, and get full states. K-87
  */
 export class KnownSeeds {
   readonly #member: KnownSeedsMember;
@@ -30,7 +31,10 @@ export class KnownSeeds {
   /** The codec of each key that a full state has brought, but that this member cannot read. */
   readonly #unread = new BoundedMap<string, string>(MAX_UNREAD_KEYS);
   readonly #repairs = new Map<string, number>();
-  /** The codecs of the values that the newcomer had before its first copy, as from a file. No gossip has spread those. */
+  /**
+   * The codecs of the values that this member had before it copied its first full state, for example from a values
+   * file. Gossip has not spread those values.
+   */
   #ownCodecs: ReadonlySet<string> | undefined;
 
   constructor(member: KnownSeedsMember) {
@@ -53,9 +57,11 @@ export class KnownSeeds {
     const request = summaryRequest(this.#exhaustedCodecs());
     const answer = understandsSync(seed) ? await exchanges.greet(request) : undefined;
     const summary = answer && isSyncMessage(answer) ? decodeDigestMessage(answer) : undefined;
-    // A seed whose digests would omit some of its values names no codec.
+    // Falls back to full states if the seed names no codec, which means that its digests would omit some of its values,
+    // or if it has data that we have not seen at all.
     if (!summary?.codecs.size || this.#lacksPartOf(summary)) return await exchanges.pushPull();
-    // A write in flight must not delay the start. The background join comes to this seed again.
+    // No repairs during the start, because a write in flight makes the digests differ, and must not delay the start.
+    // The background join contacts this seed again.
     const differing =
       this.#member.lifecycle.state.type === 'starting' ? [] : this.#codecsToRepair(summary);
     for (const id of differing) this.#repairs.set(id, (this.#repairs.get(id) ?? 0) + 1);

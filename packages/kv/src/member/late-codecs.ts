@@ -12,12 +12,15 @@ const PULL_LIMIT_MS = 2000;
 /** The size of one full state. */
 const MAX_HELD_BYTES = 20 * 1024 * 1024;
 
-/** Registers codecs on a running store, and gets the values that it has had to drop until then. K-70 */
+/** Registers codecs on a running store, and fetches the values that the store had to drop while it lacked the codec. K-70 */
 export class LateCodecs implements Disposable {
   readonly #runtime: Runtime;
   readonly #codecs: CodecRegistry;
   readonly #pulls = new Map<string, Promise<unknown>>();
-  /** Each merges a ring that came during the start. Undefined once their heartbeats are too old to start on. */
+  /**
+   * For each ring that arrived during the start, a function that merges it. Undefined once the held rings are dropped,
+   * because their heartbeats would be too old to use.
+   */
   #held: (() => void)[] | undefined = [];
   #heldBytes = 0;
   #hasWholeRing: boolean = false;
@@ -28,7 +31,10 @@ export class LateCodecs implements Disposable {
     this.#codecs = codecs;
   }
 
-  /** Keeps an encoded ring pair for a moment, in case its codec follows. Returns whether it does. */
+  /**
+   * Keeps an encoded ring pair for a moment, in case the ring codec is registered soon. Returns whether the pair was
+   * kept.
+   */
   hold(bytes: Uint8Array, isWhole: boolean, merge: (bytes: Uint8Array) => void): boolean {
     this.#heldBytes += bytes.length;
     if (this.#heldBytes > MAX_HELD_BYTES) this[Symbol.dispose]();
@@ -48,13 +54,14 @@ export class LateCodecs implements Disposable {
   async add(codec: Codec<AnyMergeable>, memberlist: Memberlist | undefined): Promise<void> {
     const { id } = codec;
     const known = this.#codecs.has(id) ? this.#codecs.get(id) : undefined;
-    // A program's own codec may have the id `counter`. The built-in one would misread its values.
+    // A program's own codec may replace the built-in codec with the id `counter`, which would misread the program's
+    // values.
     if (known === undefined || (known === counterCodec && codec !== known)) {
       this.#codecs.add(codec);
       if (!(id === RING_CODEC_ID && this.#mergeHeld()) && memberlist !== undefined) {
         const pull = new StatePuller(this.#runtime).pull(memberlist, {
           limitMs: PULL_LIMIT_MS,
-          // Only a few of many members may have the codec.
+          // Asks all members if need be, because only a few of them may have the codec.
           maxAsked: memberlist.memberCount,
           isWanted: (pair) => pair.codec === id,
           isEnough: () => true,

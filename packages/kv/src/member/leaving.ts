@@ -21,7 +21,10 @@ interface LeavingParts {
   readonly store: KvStore;
   readonly closed: AbortSignal;
   readonly budget: () => ShutdownBudget | undefined;
-  /** With these, the leave is sent to all members at once instead of gossiped, and needs none of the runtime's timers. */
+  /**
+   * The timers for a quick leave. If they are set, the leave is sent to all members at once instead of being gossiped,
+   * and none of the runtime's timers are used.
+   */
   readonly quickTimers: Timers | undefined;
   readonly values: Pick<MemberValues, 'hasFile' | 'wouldBeLost' | 'warnIfLost'>;
   /** Whether other members may be running although this one knows of none. */
@@ -37,7 +40,10 @@ export async function leaveCluster(
   const { flushTimeoutMs, leaveTimeoutMs } = options;
   const { clock, timers, random, log } = options.runtime;
   const runtime = { clock, timers: quickTimers ?? timers, random, log };
-  /** In a shutdown, each step leaves as much time to each later one. */
+  /**
+   * During a shutdown, a step's limit is capped at an equal share of the remaining time, so that each later step gets
+   * as much.
+   */
   const capped = (limitMs: number, stepsLeft: number): number => {
     const shareMs = (parts.budget()?.timeFor('leave') ?? 0) / stepsLeft;
     return shareMs > 0 && !(limitMs > 0 && limitMs < shareMs) ? shareMs : limitMs;
@@ -56,7 +62,7 @@ export async function leaveCluster(
     capped(flushTimeoutMs, 1),
   );
   const hasPeers = memberlist.members().some(({ name }) => name !== memberlist.self.name);
-  // That the store ends with its last member is no fault.
+  // No warning if this was the cluster's last member, since the store is expected to end with it.
   if (
     err !== undefined &&
     (hasPeers || (parts.mayBePartitioned() && err.keys.some((key) => hasData(parts, key))))
@@ -66,7 +72,8 @@ export async function leaveCluster(
       'values may be lost: they could not be handed over before leaving',
     );
   }
-  // Peers that have not confirmed the values in time may hold them nonetheless.
+  // Warns of lost values only if there are no peers. Peers that did not confirm the values in time may hold them
+  // nonetheless.
   if (!hasPeers && err?.keys.includes(VALUES_KEY)) parts.values.warnIfLost();
   return err;
 }

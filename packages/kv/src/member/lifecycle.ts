@@ -33,7 +33,10 @@ export class Lifecycle implements Availability {
     return this.#hasRun;
   }
 
-  /** Whether a write is still gossiped. That holds while the rings leave, because their tasks and `flush` write too. */
+  /**
+   * Whether a write is still gossiped. That is still the case while this member leaves its rings, because their tasks
+   * and `flush` write too.
+   */
   get isWritable(): boolean {
     return this.running && !this.#hasLeft;
   }

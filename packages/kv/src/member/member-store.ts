@@ -58,14 +58,14 @@ export function memberStore(options: AllKvOptions, member: StoreMember): KvStore
     retransmitFactor: gossip.retransmitFactor,
     maxMessageBytes: maxMessageBytes(options.transport, gossip.label),
     ...(maxQueuedMessages !== undefined && { maxQueuedMessages }),
-    // A tombstone that one member has dropped goes at all, or their digests would differ for good.
+    // Once any member has dropped a tombstone, all members drop it. Otherwise their digests would differ forever.
     keepTombstonesFrom: ({ key, value }, nowUnixMs) =>
       key === VALUES_KEY && value instanceof ValuesMap
         ? Math.max(horizon.of(value, nowUnixMs), value.forgottenUnixMs + 1)
         : undefined,
     deleteBytes: () => member.values.deleteBytes,
 
-    // What is sent, and when.
+    // Hooks that decide what is sent, and when.
     members: () => member.memberlist?.memberCount ?? 1,
     onQueued: (isRelay) => member.memberlist?.wakeGossip({ isRelay }),
     isCarried: (publication) => {
@@ -73,7 +73,7 @@ export function memberStore(options: AllKvOptions, member: StoreMember): KvStore
       return member.sync.vectors.carry(publication) || member.delegate.isInFirstCopy;
     },
 
-    // What an observer keeps to itself.
+    // Hooks that decide what is not sent, above all by an observer.
     isWithheld: (key, { value, codecId }) =>
       member.observer?.observes(key, codecId) === true ||
       (codecId === ephemeralCodec.id && member.leases.isCrowdedOut) ||
@@ -81,7 +81,7 @@ export function memberStore(options: AllKvOptions, member: StoreMember): KvStore
     mayRelay: (key, codecId) => member.observer?.mayRelay(key, codecId) ?? true,
     onRemoval: (key, codecId, resend) => member.observer?.repeat(key, codecId, resend),
 
-    // Who hears of a change.
+    // Hooks that tell other parts of the member about changes.
     onReceived: (key, value) => {
       member.dependents.onReceived(key, value);
       return member.values.onReceived(key, value);
@@ -89,7 +89,8 @@ export function memberStore(options: AllKvOptions, member: StoreMember): KvStore
     onOverflow: () => member.onOverflow(),
     onDeleted: (key, isOwn) => {
       member.values.onDeleted(key);
-      // The key of a counter can name a user, and ml-server shows its journal to all who reach it.
+      // Deleted counters are not journalled: a counter's key can name a user, and ml-server shows its journal to
+      // everybody who can reach it.
       if (store.get(key)?.codecId === counterCodec.id) return;
       const by = isOwn ? member.name : undefined;
       member.journal.add(deletionEntry(key, by, runtime.clock.unixMs()));

@@ -56,7 +56,10 @@ const LOG_INTERVAL_MS = 60_000;
 export class KvMember implements StorePort {
   readonly name: string;
   readonly runtime: Runtime;
-  /** Whether this member announces the wire version. */
+  /**
+   * Whether this member announces the wire version, and so exchanges sync messages (digests and heartbeat vectors) with
+   * peers that do too.
+   */
   readonly speaksSync: boolean;
   readonly lifecycle: Lifecycle = new Lifecycle();
   readonly journal: Journal = new Journal();
@@ -159,7 +162,8 @@ export class KvMember implements StorePort {
   }
 
   ungatedClient<T extends Mergeable<T>>(codec: Codec<T>): KvClient<T> {
-    // An instance that outlasts the leave must still be able to remove its entry. The final push carries that write.
+    // Values with heartbeats stay writable after the leave has begun, so that a ring instance that stops late can still
+    // remove its entry. The final push carries that write.
     return this.#client(codec, this.lifecycle, codec.heartbeats ? undefined : this.#checkWritable);
   }
 
@@ -178,7 +182,10 @@ export class KvMember implements StorePort {
     return this.#counters;
   }
 
-  /** A change of a counter replaces nothing, so it waits for the join only if the values file could not keep it until then. */
+  /**
+   * The client for additions to counters. An addition overwrites nothing, so it need not wait for the join. The
+   * exception is a member with an empty values file, which cannot be saved until the join.
+   */
   #counterWriter(): KvClient<CounterShares> {
     const gate = (): Availability => (this.values.hasNewFile ? this.#joinWait : this.lifecycle);
     const availability: Availability = {
@@ -261,7 +268,7 @@ export class KvMember implements StorePort {
     return (this.memberlist?.memberCount ?? 0) <= 1;
   }
 
-  /** Whether this member's full state has the values. */
+  /** Whether this member's full state includes the plain values. */
   get #isHolder(): boolean {
     return !this.refusal && this.observer?.observes(VALUES_KEY, valuesCodec.id) !== true;
   }
@@ -318,7 +325,7 @@ export class KvMember implements StorePort {
       runtime,
       metrics: asRegisterer(metrics),
     });
-    // Wait for the join: the beacons that it brings are old, and would count as slow propagation.
+    // Wait for the join: the beacons that the join brings are old, and would count as slow propagation.
     await Promise.allSettled([this.joining.schedule.joined]);
     await tracker.run(this.#stopping.signal);
   }
@@ -385,7 +392,8 @@ export class KvMember implements StorePort {
     const ringsLeft = this.dependents.leave(
       this.#budget?.timeFor('drain') ?? this.#options.leaveTimeoutMs,
     );
-    // A write that was called before the leave takes one microtask to pass the wait for the join.
+    // Always awaits, even without dependents: a write that was called just before the leave needs one microtask to get
+    // past the wait for the join.
     await (this.dependents.isEmpty ? undefined : ringsLeft);
     if (this.lifecycle.closed.aborted) return this.lifecycle.closedError();
     this.lifecycle.endWrites();
@@ -417,7 +425,8 @@ export class KvMember implements StorePort {
     if (this.lifecycle.state.type === 'running' && this.isAlone && this.#isHolder)
       this.values.warnIfLost();
     this.dependents.stop();
-    // The memberlist does this too when it closes, but by then the delegate has nothing to send.
+    // Sends the queued changes now. The memberlist also flushes when it closes, but by then the delegate is disposed,
+    // and has nothing to send.
     if (this.lifecycle.state.type === 'running') this.memberlist?.wakeGossip({ toAll: true });
     this.lateCodecs[Symbol.dispose]();
     for (const timer of this.#timers) timer[Symbol.dispose]();

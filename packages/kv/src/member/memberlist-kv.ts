@@ -45,9 +45,9 @@ export function leaveOnDisposal(kv: MemberlistKv, timers: Timers): void {
 }
 
 /**
- * An eventually consistent key-value store that all members of a cluster share. Each has a replica in memory, and gossip
- * makes them converge. What a member wrote in the last second before a crash may be lost. When the last member stops,
- * everything is lost except the plain values and counters in a values file.
+ * An eventually consistent key-value store that all members of a cluster share. Each member has a replica in memory,
+ * and gossip makes the replicas converge. What a member wrote in the last second before a crash may be lost. When the
+ * last member stops, everything is lost except the plain values and counters in a values file.
  */
 export class MemberlistKv implements AsyncDisposable {
   /** Name of this member in the cluster, with its random suffix. */
@@ -84,7 +84,7 @@ export class MemberlistKv implements AsyncDisposable {
     return this.#member.label;
   }
 
-  /** Where its metrics go, and those of its rings. */
+  /** Where the metrics of the store and of its rings are registered. */
   get metrics(): MemberlistKvOptions['metrics'] {
     return this.#options.metrics;
   }
@@ -182,8 +182,9 @@ export class MemberlistKv implements AsyncDisposable {
   }
 
   /**
-   * Makes this member an observer of a codec's keys, except those that it writes; without a codec, of all keys. It reads
-   * and relays their values, but is no replica: they end with the last other member that holds them.
+   * Makes this member an observer of a codec's keys, except those that it writes; without a codec, of all keys. An
+   * observer reads and relays the values, but is not a replica: the values are lost when the last other member that
+   * holds them stops.
    */
   observe(codec?: Pick<Codec<AnyMergeable>, 'id'>): void {
     this.#member.observe(codec);
@@ -202,7 +203,10 @@ export class MemberlistKv implements AsyncDisposable {
     return this.#member;
   }
 
-  /** @internal Refuses an older `@ml/ring`, which looks here for the {@link port}, and would silently do without it. */
+  /**
+   * @internal Refuses an older `@ml/ring`, which expects the functions of the {@link port} in this property, and would
+   * otherwise silently run without them.
+   */
   get dependents(): { add(): never } {
     return {
       add: () => {
@@ -362,7 +366,10 @@ export class MemberlistKv implements AsyncDisposable {
     return this.#member.close();
   }
 
-  /** As {@link close}. A store of `joinKv()` first leaves, for under 2 seconds, of which its tasks and `flush` get one. */
+  /**
+   * As {@link close}. A store of `joinKv()` first leaves, for under 2 seconds, of which the tasks and `flush` of its
+   * rings get 1 second.
+   */
   async [Symbol.asyncDispose](): Promise<void> {
     const timers = disposalTimers.get(this);
     if (timers !== undefined)

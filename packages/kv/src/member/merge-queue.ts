@@ -9,10 +9,13 @@ const MAX_WAITING_BYTES = 16 * 1024 * 1024;
 const MESSAGES_PER_TURN = 256;
 /** No merge begins after this time in one turn, so that probes of other members are answered in time. */
 const TURN_MS = 20;
-/** A member whose event loop lags gets few turns, so it may merge for this share of the lag, or it would fall ever further behind. */
+/**
+ * A member whose event loop lags gets few turns. So it may merge for this fraction of the lag in each turn, or it would
+ * fall ever further behind.
+ */
 const LAG_SHARE = 1 / 10;
 const MAX_TURN_MS = 500;
-/** A new message is compared with this many of the newest waiting ones. */
+/** To detect duplicates, a new message is compared with this many of the newest waiting messages. */
 const COMPARED = 8;
 /** A burst has ended when nothing was dropped for this long. */
 const BURST_END_MS = 1000;
@@ -33,9 +36,15 @@ export interface MergeQueueOptions {
   readonly metrics: KvMetrics;
   /** When this many messages wait, they are merged at once as far as the time of a turn allows. */
   readonly receivedQueueSize: number;
-  /** When this many still wait for one key, or the larger of both sizes in all, new ones are dropped. */
+  /**
+   * New messages are dropped when this many still wait for their key. They are also dropped when the whole queue has
+   * reached this size or `receivedQueueSize`, whichever is larger.
+   */
   readonly perKeyQueueSize: number;
-  /** Called when merging what an IP has sent took a millisecond or more, later than in the call that brought it. */
+  /**
+   * Reports the CPU time of a deferred merge that took a millisecond or more, with the IP that sent the message. Time
+   * that is spent within the receiving call is not reported here.
+   */
   readonly onWork: (ip: string, ms: number) => void;
   /** Called after a burst in which gossip was dropped, with the IP that sent the last dropped message. */
   readonly onBurstEnd?: (ip: string) => void;
@@ -86,7 +95,8 @@ export class MergeQueue implements Disposable {
       this.#extendBurst(merge.ip);
       return;
     }
-    // A message keeps its whole packet in memory, which can hold many messages.
+    // Counts the size of the whole packet, once. A message keeps its packet in memory, and one packet can hold many
+    // messages.
     if (newest.at(-1)?.bytes.buffer !== bytes.buffer) this.#waitingBytes += bytes.buffer.byteLength;
     this.#waiting.push(merge);
     this.#count(key, 1);
@@ -94,13 +104,14 @@ export class MergeQueue implements Disposable {
   }
 
   /**
-   * Merges the parts of a full state at once, and in later turns what takes too long. The queue can get longer than its
-   * limit by one full state.
+   * Merges the parts of a full state at once, and defers to later turns the parts for which this turn has no time. The
+   * queue can get longer than its limit by one full state.
    */
   addState(parts: readonly Merge[], state: Uint8Array): void {
     const rest = parts.slice(this.#runInTime(parts, () => {}));
     if (rest.length === 0) return;
-    // A full state repairs what a burst has dropped, so that burst must not crowd it out.
+    // A full state is dropped only if another one is still waiting. A full state repairs what a burst of gossip has
+    // dropped, so the burst must not crowd it out.
     if (this.#isFull && this.isMergingState) {
       this.#drop(rest.length);
       return;

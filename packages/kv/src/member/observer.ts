@@ -11,16 +11,25 @@ import type { ValuesRefusal } from './values-refusal.ts';
 const TICK_MS = 1000;
 /** A longer gap between two ticks means that this process was paused. */
 const PAUSE_MS = 2500;
-/** Time to drain what sockets have buffered during a pause or a partition. */
+/**
+ * How long an observer relays nothing after a pause or a partition, so that the old messages that sockets have buffered
+ * can drain.
+ */
 const MUTE_MS = 5000;
 /** Half of dskit's default stream timeout, within which the asking member needs the answer. */
 const PROXY_LIMIT_MS = 1000;
 /** An observer drops the entries that the cluster no longer has this often. */
 const AUDIT_INTERVAL_MS = 60_000;
-/** A new member may belong to a new installation, and a suspect to the old one. */
+/**
+ * How soon an audit runs after a member has joined or become suspect. Both can mean that the cluster was reinstalled:
+ * the new member may belong to the new installation, and the suspect to the old one.
+ */
 const AUDIT_SOON_MS = 5000;
 const AUDIT_LIMIT_MS = 10_000;
-/** Time for an item that this member got first to reach the others. */
+/**
+ * How long an audit waits after it has listed the items, so that an item which this member got first can reach the
+ * others.
+ */
 const SPREAD_MS = 3000;
 const REPEAT_EVERY_MS = 5000;
 const REPEAT_FOR_MS = 120_000;
@@ -38,11 +47,13 @@ export interface ObserverMember {
 }
 
 /**
- * The observer rule (K-65): a member sends an observed value only as it receives it, never from memory. Its replica can
- * outlive the cluster or miss a tombstone, and a ring entry from it would then stay in the cluster for good.
+ * The observer rule (K-65): a member sends an observed value only as it receives it, never from memory. An observer's
+ * replica can outlive the cluster or miss a tombstone, and a ring entry from that replica would then stay in the
+ * cluster for good.
  *
- * - Full states leave observed keys out. A member that asks for one gets a third member's, pulled for that request.
- * - Changes are relayed, except around a pause or isolation, when queues and sockets hold old ones.
+ * - Full states leave observed keys out. A member that asks for a full state gets those keys from a third member's
+ *   state, which is pulled for that request.
+ * - Changes are relayed, except around a pause or isolation, when queues and sockets hold old changes.
  * - A periodic audit drops from the replica what the cluster no longer has.
  */
 export class Observer implements Disposable {
@@ -95,7 +106,10 @@ export class Observer implements Disposable {
     return this.#tickedAt >= this.#mutedUntil || !this.observes(key, codecId);
   }
 
-  /** Repeats this member's own tombstones for a while. No push/pull would repair their loss, and they add no entry. */
+  /**
+   * Gossips this member's own tombstones of an observed key repeatedly for a while. An observer's full states omit the
+   * key, so no push/pull would repair their loss. Repeating them is safe, because tombstones add no entry.
+   */
   repeat(key: string, codecId: string, resend: () => void): void {
     const until = this.#options.runtime.clock.now() + REPEAT_FOR_MS;
     if (this.observes(key, codecId)) this.#removals.push({ resend, until });
@@ -111,7 +125,8 @@ export class Observer implements Disposable {
     if (type === 'left' || type === 'died')
       this.#isIsolated = (this.#member.memberlist?.memberCount ?? 0) <= 1;
     if (type !== 'joined' && type !== 'suspected') return;
-    // The queue does not drain while this member is alone.
+    // Discards the queued changes after isolation. They are stale, because the queue does not drain while this member
+    // is alone.
     if (this.#isIsolated) this.#mute();
     this.#isIsolated = false;
     this.#auditAt = Math.min(this.#auditAt, runtime.clock.now() + AUDIT_SOON_MS);
@@ -152,14 +167,14 @@ export class Observer implements Disposable {
       isWanted: ({ key, codec }) => this.observes(key, codec) || !store.codecs.has(codec),
       isEnough: (states) => keys.every((key) => states.some((state) => state.has(key))),
     });
-    // An answer from before a pause is as old as the pause.
+    // Discards the answer if this process was paused meanwhile, because the answer is then as old as the pause.
     return runtime.clock.now() - startedAt > PAUSE_MS ? none : pulled;
   }
 
   #tick(): void {
     const { clock } = this.#options.runtime;
     this.checkForPause();
-    // The monotonic clock stands still while the machine is suspended.
+    // Also checks the wall clock, because the monotonic clock stands still while the machine is suspended.
     if (clock.unixMs() - this.#tickedUnixMs > PAUSE_MS) this.#mute();
     const now = clock.now();
     this.#tickedAt = now;

@@ -85,7 +85,10 @@ export interface MemberlistKvSettings {
    * Notifies watchers of changed keys at most this often; 0: at once. Default 0. As -memberlist.notify-interval in dskit.
    */
   readonly notifyIntervalMs: number;
-  /** While more keys than this wait for the reader of a `watchPrefix`, those that came and went unseen are skipped. Default 128. */
+  /**
+   * While more keys than this wait for the reader of a `watchPrefix`, keys that were created and deleted again before
+   * the reader saw them are skipped. Default 128.
+   */
   readonly watchPrefixBufferSize: number;
   /** How long leaving waits for this member's changes to be gossiped, and again for a peer to confirm them; 0: without limit. Default 10 s. */
   readonly flushTimeoutMs: number;
@@ -97,13 +100,14 @@ export interface MemberlistKvSettings {
   /** Bytes of messages to keep for the status page, for each direction; 0: none. Default 0. */
   readonly historyBytes: number;
   /**
-   * The number of keys at which this member refuses to write a further one. It still takes its peers' writes, up to 99,000 keys.
-   * Default 10 000.
+   * The number of keys at which this member refuses to write a further key. The member still accepts its peers' writes,
+   * up to 99,000 keys. Default 10 000.
    */
   readonly maxKeys: number;
   /**
-   * The same for the encoded size of all values. In a full store each value can still grow by a sixteenth, so that
-   * heartbeats pass. Default 16 MiB. Peers' writes are taken up to 19 MiB, because a push/pull carries 20 MiB.
+   * The encoded size of all values at which this member refuses writes that need more room. In a full store each value
+   * can still grow by a sixteenth, so that heartbeats pass. Default 16 MiB. Peers' writes are taken up to 19 MiB,
+   * because a push/pull carries 20 MiB.
    */
   readonly maxBytes: number;
   /**
@@ -166,7 +170,7 @@ export const memberlistKvDefaults: Required<MemberlistKvSettings> = {
   syncMessages: true,
 };
 
-/** The events of a store's members: those of gossip, and this one. */
+/** The events of a store's members: those of gossip, and `rejoined`. */
 export type KvEvent =
   | MemberEvent
   /** Addresses to join that were not members were joined again, and `reached` of them answered. */
@@ -225,7 +229,10 @@ export interface MemberlistKvOptions extends Partial<MemberlistKvSettings> {
   readonly metrics?: Registerer | PromRegistry;
   /** Settings of the gossip protocol that differ from `gossipPresets.dskit`, or `lan` on HashiCorp's network. Use the same on all members. */
   readonly gossip?: Partial<GossipConfig>;
-  /** @internal The lag meter of a caller that ticks it. Default: one that ticks only during a spike. */
+  /**
+   * @internal An event-loop lag meter that the caller ticks. Default: the member's own meter, which ticks only during a
+   * lag spike.
+   */
   readonly eventLoop?: EventLoop;
   /** @internal For tests: how much the store takes from its peers. Default: what a push/pull can carry. */
   readonly capacity?: Size;
@@ -233,7 +240,7 @@ export interface MemberlistKvOptions extends Partial<MemberlistKvSettings> {
   readonly tombstoneHorizon?: Pick<TombstoneHorizon, 'of'>;
   /** @internal For tests: the most changes that one queue holds. Default 4,096. */
   readonly maxQueuedMessages?: number;
-  /** Shared between members in one process to intern the data about each member. Default: one of its own. */
+  /** Shared between members in one process to intern the data about each member. Default: no sharing. */
   readonly pool?: MemberPool;
 }
 
@@ -258,7 +265,7 @@ const SETTING_RULES = Object.fromEntries(
     const isSwitch = typeof preset === 'boolean' && name !== 'propagationTracker';
     return [name, typeof preset === 'number' ? NON_NEGATIVE : isSwitch && optionRules.boolean];
   }),
-  // Object.fromEntries loses the names.
+  // The cast is needed because Object.fromEntries loses the types of the keys.
 ) as Record<keyof MemberlistKvSettings, OptionRule | false>;
 
 /** @throws {KvOptionsError} */

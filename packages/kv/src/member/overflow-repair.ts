@@ -3,7 +3,7 @@ import { type Runtime, sleep } from '@ml/runtime';
 import type { KvStore } from '../store/store.ts';
 import type { KvDelegate } from './delegate.ts';
 
-/** The wait between two attempts. One that fails has received a state that does not fit. */
+/** The wait between two attempts. An attempt fails if a peer's state still does not fit. */
 const RETRY_MS = 15_000;
 
 interface Parts {
@@ -18,8 +18,9 @@ interface Parts {
 }
 
 /**
- * Ends a store's overflow once there is room again. Any peer may be the only one that holds a refused write, so the store
- * is complete only when it has merged the state of each peer without a refusal. Never rejects.
+ * Ends a store's overflow, in which reads reject because the store had no room for a peer's write, once there is room
+ * again. Any peer may be the only one that holds a refused write, so the store is complete only when it has merged the
+ * state of each peer without a refusal. Never rejects.
  */
 export async function repairOverflow(parts: Parts): Promise<void> {
   const { runtime, store, stopping: signal } = parts;
@@ -45,6 +46,7 @@ async function mergesAllPeers(parts: Parts): Promise<boolean> {
     while (delegate.isMergingState) await sleep(runtime, 0, { signal });
     if (store.overflow.refusals > refusals) return false;
   }
-  // A member that is cut off must not take the gaps for absent keys.
+  // A member without peers stays incomplete if it may be partitioned. It must not report the keys that it lacks as
+  // absent.
   return peers.length > 0 || !parts.mayBePartitioned;
 }

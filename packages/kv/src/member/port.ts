@@ -19,6 +19,6 @@ export interface StorePort {
   readonly tasks: TaskChannel;
   /** A client that does not wait for the join. `joinRing()` keeps its instance out of the ring until then. */
   ungatedClient<T extends Mergeable<T>>(codec: Codec<T>): KvClient<T>;
-  /** Has vectors carry this member's heartbeats under `key`, instead of broadcasts. */
+  /** Makes heartbeat vectors, instead of broadcasts, carry the heartbeats that this member writes under `key`. */
   useVectors(key: string, writer: HeartbeatWriter): void;
 }

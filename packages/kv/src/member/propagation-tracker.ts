@@ -18,7 +18,7 @@ export interface PropagationTrackerSettings {
   readonly beaconIntervalMs: number;
   /** Older beacons are deleted. dskit's default is 10 minutes. */
   readonly beaconLifetimeMs: number;
-  /** A beacon that takes this long is logged as a warning. Default 0: none is. */
+  /** A beacon that takes this long is logged as a warning. Default 0: no warnings. */
   readonly logDelayMs?: number;
 }
 
@@ -31,8 +31,8 @@ export interface PropagationTrackerOptions extends PropagationTrackerSettings {
 }
 
 /**
- * Whether the value holds only old beacons. After the tracker is switched off, nobody deletes them, and dskit would log an
- * error for each full state that still has them. K-61
+ * Whether the value holds only old beacons. After the tracker is switched off, nobody deletes them, and a dskit member
+ * would log an error for each full state that still has them. K-61
  */
 export function areAbandoned(value: AnyMergeable, nowUnixMs: number): boolean {
   if (!(value instanceof Beacons)) return false;

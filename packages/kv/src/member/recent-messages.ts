@@ -1,15 +1,24 @@
 import type { Clock } from '@ml/runtime';
 import { sameBytes } from '@ml/wire/internal';
 
-/** Members that start together also send their heartbeats together. */
+/**
+ * The most messages that are remembered. Many can arrive at once, because members that start together also send their
+ * heartbeats together.
+ */
 const MAX_MESSAGES = 128;
 const MAX_MESSAGE_BYTES = 8192;
-/** Long enough for most retransmissions, and far shorter than a deleted key is remembered. */
+/**
+ * How long a message is remembered. That covers most retransmissions, and is far shorter than the time for which a
+ * deleted key is remembered.
+ */
 const LIFETIME_MS = 2000;
 const SAMPLED_FROM_BYTES = 256;
 const SAMPLES = 32;
 
-/** The last gossip messages that changed the store. Each arrives about eight times, and only the first needs a merge. K-16 */
+/**
+ * The last gossip messages that changed the store. Each message arrives about eight times, and only its first copy
+ * needs a merge. K-16
+ */
 export class RecentMessages {
   readonly #clock: Clock;
   /** By {@link keyOf}, oldest first. */
@@ -51,7 +60,10 @@ export class RecentMessages {
   }
 }
 
-/** A hash, of samples only if the message is long. A collision evicts the older message, which costs a merge at worst. */
+/**
+ * A hash of the message. Of a long message, only sampled bytes are hashed. A collision evicts the older message, which
+ * costs a merge at worst.
+ */
 function keyOf(bytes: Uint8Array): number {
   const { length } = bytes;
   const step = length < SAMPLED_FROM_BYTES ? 1 : Math.floor(length / SAMPLES);

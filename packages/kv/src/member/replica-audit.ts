@@ -5,9 +5,15 @@ import type { Entry } from '../store/entries.ts';
 import type { KvStore } from '../store/store.ts';
 import type { Pulled, PulledState } from './state-puller.ts';
 
-/** Members that must lack an item, unless all have answered. One alone may have just started. */
+/**
+ * An item is dropped only if this many members lack it, or if all members have answered. One member is not enough,
+ * because it may have just started.
+ */
 const WITNESSES = 3;
-/** A key that no sampled member has may live on others, and then it keeps changing. */
+/**
+ * A key that none of the sampled members has is dropped only after it has not changed for this long. If other members
+ * still hold the key, it keeps changing.
+ */
 const IDLE_MS = 300_000;
 
 /** The names of the items of each key, without tombstones. */
@@ -30,7 +36,7 @@ export class ReplicaAudit {
     this.#runtime = runtime;
   }
 
-  /** Whether these states confirm or refute every item. */
+  /** Whether these states are enough to decide, for every item, whether the cluster still has it. */
   isDecided(states: readonly PulledState[]): boolean {
     return [...this.#items.keys()].every((key) => {
       const values = this.#valuesOf(key, states);
@@ -38,12 +44,13 @@ export class ReplicaAudit {
     });
   }
 
-  /** Replaces each value that has a refuted item with the cluster's. */
+  /** Replaces each value that has an item which the cluster no longer has with the cluster's version of that value. */
   apply(
     { states, haveAllAnswered }: Pulled,
     isObserved: (key: string, codecId: string) => boolean,
   ): void {
-    // Only observers are left. The last known state explains the outage best.
+    // No member sent a state, so only observers are left. The last known state is kept, because it explains the outage
+    // best.
     if (states.length === 0) return;
     const nowUnixMs = this.#runtime.clock.unixMs();
     for (const key of this.#items.keys()) {

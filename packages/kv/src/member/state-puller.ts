@@ -7,7 +7,7 @@ import { decodeKeyValuePair, type KeyValuePair } from '../codecs/key-value-pair.
 /** After this long without an answer, the next member is asked too. */
 const HEDGE_MS = 200;
 const MAX_ASKED = 30;
-/** States with a wanted pair that one pull collects. Each can have megabytes. */
+/** The most states that one pull collects, counting only states with a wanted pair. Each can have megabytes. */
 const MAX_STATES = 5;
 
 /** The order in which members are asked, by their last answer. */
@@ -28,13 +28,16 @@ export interface Pull {
 }
 
 export interface Pulled {
-  /** Without empty ones. */
+  /** The pulled states. States without a wanted pair are left out. */
   readonly states: readonly PulledState[];
-  /** Suspects need not: after a full stop, nobody confirms a suspicion and it lasts minutes. */
+  /**
+   * Whether all alive members have answered. Suspects need not answer: after the whole cluster has stopped, nobody
+   * confirms a suspicion, so it lasts for minutes.
+   */
   readonly haveAllAnswered: boolean;
 }
 
-/** Fetches the full states of other members with hedged requests. It usually takes one. */
+/** Fetches the full states of other members with hedged requests. One request is usually enough. */
 export class StatePuller {
   readonly #runtime: Runtime;
   readonly #random: Random;
@@ -97,7 +100,7 @@ export class StatePuller {
   }
 }
 
-/** @throws if the state is malformed: the keys that it lacks then prove nothing */
+/** @throws if the state is malformed: a key that is missing from such a state may still exist */
 function parse(state: Uint8Array, isWanted: Pull['isWanted']): PulledState {
   const { pairs, problem } = splitPairs(state);
   if (problem !== undefined) throw new RangeError(problem);

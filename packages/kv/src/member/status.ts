@@ -90,7 +90,7 @@ export function statusOf(sources: StatusSources): KvStatus {
   };
 }
 
-/** A write makes a new entry, so no size needs invalidation. */
+/** Caches the encoded size of each entry. A write creates a new entry, so the cache never needs invalidation. */
 const sizes = new WeakMap<Entry, number>();
 
 function keyStatus(store: KvStore, key: string, entry: Entry): KvKeyStatus {

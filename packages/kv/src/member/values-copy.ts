@@ -8,7 +8,10 @@ import { decodeKeyValuePair } from '../codecs/key-value-pair.ts';
 import { holdsValues } from '../sync/protocol.ts';
 import { isPrivateCodec } from './private-codecs.ts';
 
-/** One copy can come from another newcomer, which has only its defaults or an old values file. */
+/**
+ * How many copies of the values a new member waits for. One is not enough: it can come from another new member, which
+ * has only its defaults or an old values file.
+ */
 const ENOUGH_COPIES = 3;
 /** After this time without an answer, a holder no longer delays the others, and a failed pull is repeated. */
 const PATIENCE_MS = 1000;
@@ -16,9 +19,10 @@ const TICK_MS = 100;
 const MAX_NAMED = 3;
 
 /**
- * Gets a newcomer the values that its seeds could not give it: Go members, observers and open servers hold none. The newcomer
- * pulls the full states of the members that do (holders). No timeout ends the wait, only a copy, an answer without values
- * from every holder, or the death of the silent ones. K-88
+ * Fetches, for a new member, the values that its seeds could not give it: Go members, observers and servers without a
+ * secret hold no values. The new member pulls the full states of the members that do hold values (*holders*). The wait
+ * has no timeout. It ends when enough copies have arrived, or when every holder has either answered or been declared
+ * dead. K-88
  */
 export class ValuesCopy implements Disposable {
   readonly #runtime: Runtime;
@@ -49,7 +53,7 @@ export class ValuesCopy implements Disposable {
   /** Starts the pulls that are due. Returns what the newcomer waits for, or undefined if it lacks nothing. */
   advance(memberlist: Memberlist): string | undefined {
     const own = formatAddress(memberlist.self.address);
-    // Another member at this address is a predecessor that has crashed.
+    // Ignores members at our own address: any other member there is an earlier process that has crashed.
     const others = memberlist.members().filter(({ address }) => formatAddress(address) !== own);
     const awaited = others.filter((one) => holdsValues(one) && !this.#answered.has(one.name));
     const now = this.#runtime.clock.now();

@@ -6,7 +6,10 @@ import type { KeyValuePair } from '../codecs/key-value-pair.ts';
 import { mayHaveOwnCodecs } from '../sync/protocol.ts';
 import { isPrivateCodec } from './private-codecs.ts';
 
-/** Keeps the data of programs out of a member with `refusesValues`, from which strangers could read it. K-88 */
+/**
+ * Keeps the data of programs out of a member with `refusesValues`, because anybody could connect to that member and
+ * read the data. K-88
+ */
 export class ValuesRefusal {
   readonly #log: Logger;
   #hasMetProgram: boolean = false;
@@ -16,7 +19,10 @@ export class ValuesRefusal {
     this.#log = log;
   }
 
-  /** Whether an unknown codec can be a program's own, and not that of a Grafana product. Its values outlast the program's member. */
+  /**
+   * Whether this member has met a member that may have codecs of its own. An unknown codec can then be a program's, and
+   * not that of a Grafana product. This stays true, because a program's values outlast its member.
+   */
   get hasMetProgram(): boolean {
     return this.#hasMetProgram;
   }

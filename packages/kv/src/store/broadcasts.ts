@@ -17,13 +17,13 @@ export interface Message {
 }
 
 export interface BroadcastsOptions {
-  /** Each message is sent this many times ceil(log10(members + 1)). As -memberlist.retransmit-factor in dskit. */
+  /** Each message is sent `retransmitFactor × ceil(log10(members + 1))` times. As -memberlist.retransmit-factor in dskit. */
   readonly retransmitFactor: number;
   /** Members that are alive or suspect, this one included. */
   readonly members: () => number;
   /** Longer messages fit in no packet. K-22 */
   readonly maxMessageBytes: number;
-  /** Messages in each queue. If there are more, those sent most often are dropped. K-23 */
+  /** The most messages in each queue. If there are more, those sent most often are dropped. K-23 */
   readonly maxQueued: number;
 }
 
@@ -117,7 +117,10 @@ class ChangeQueue extends BroadcastQueue {
   }
 }
 
-/** The names of the messages that a new one invalidates: it has all their items, and no older version. K-21 */
+/**
+ * The names of the messages that a new one invalidates: the new message has all their items, and its version is not
+ * older than theirs. K-21
+ */
 function invalidatedBy({ version, items }: Message, index: ItemIndex): string[] {
   const covered = new Set<string | undefined>(items).add(undefined);
   const names: string[] = [];

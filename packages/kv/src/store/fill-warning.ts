@@ -2,7 +2,10 @@ import type { Logger } from '@ml/runtime';
 import type { Budgets } from './budgets.ts';
 
 const WARN_AT = 0.5;
-/** Lower, so that a store which stays near the threshold warns only once. */
+/**
+ * The warning can come again once the store is below this ratio. It is lower than `WARN_AT`, so that a store which
+ * stays near the threshold warns only once.
+ */
 const RESET_BELOW = 0.4;
 
 /** Warns when a store has become half full, long before it refuses writes. */

@@ -2,10 +2,13 @@ import type { Clock } from '@ml/runtime';
 import { crc32 } from '@ml/wire';
 import type { KeyValuePair } from '../codecs/key-value-pair.ts';
 
-/** With the store's 16 MiB, both together stay below the 20 MiB that members accept in a full state. */
+/**
+ * The size limits for whole values and for changes. Together with the store's 16 MiB, they stay below the 20 MiB that
+ * members accept in a full state.
+ */
 const MAX_WHOLE_BYTES = 2 * 1024 * 1024;
 const MAX_CHANGE_BYTES = 1024 * 1024;
-/** What a copy costs beside its bytes. It also bounds their number. */
+/** What a copy costs beside its bytes. This overhead also bounds the number of copies. */
 const COPY_OVERHEAD_BYTES = 128;
 const MAX_LIFETIME_MS = 150_000;
 
@@ -17,16 +20,17 @@ interface Copy {
 }
 
 /**
- * Recent pairs of codecs that this member does not know, kept for members that join through it. It cannot merge them, so
- * it keeps the last whole value of each key and the recent changes, and the joining member merges them with its own
- * codec. A copy expires well before the tombstones that could contradict it, so it brings nothing back. K-24
+ * Recent pairs of codecs that this member does not know, kept for members that join through it. This member cannot
+ * merge them, so it keeps the last whole value of each key and the recent changes, and the joining member merges them
+ * with its own codec. A copy expires well before the tombstones that could contradict it, so it cannot resurrect a
+ * removed item. K-24
  */
 export class OpaquePairs {
   readonly #clock: Clock;
   readonly #lifetimeMs: number;
   /** The pairs by key. */
   readonly #whole = new Copies(MAX_WHOLE_BYTES);
-  /** By checksum: each change is gossiped several times. */
+  /** The changes, keyed by length and checksum, because each change arrives several times. */
   readonly #changes = new Copies(MAX_CHANGE_BYTES);
 
   constructor(clock: Clock, tombstoneTimeoutMs: number) {
@@ -74,7 +78,7 @@ export class OpaquePairs {
     return this.#whole.byId.get(key)?.deleted === true;
   }
 
-  /** Returns the time. */
+  /** Drops the expired copies, and returns the current time. */
   #expire(): number {
     const now = this.#clock.now();
     this.#whole.expire(now);
@@ -83,7 +87,7 @@ export class OpaquePairs {
   }
 }
 
-/** Copies in the order of their arrival. The oldest make room. */
+/** Copies in the order of their arrival. When the size limit is reached, the oldest copies are dropped. */
 class Copies {
   readonly byId = new Map<string, Copy>();
   readonly #maxBytes: number;

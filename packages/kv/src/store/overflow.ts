@@ -3,7 +3,7 @@ import { encodeKeyValuePair, type KeyValuePair } from '../codecs/key-value-pair.
 /** The codec id of the pair that marks a full state as incomplete. Its value lists the ids of the codecs concerned, a line each. */
 export const OVERFLOW_MARK = 'ml-overflow';
 
-/** The codecs whose values a store may lack, because it had no room for a peer's write. Their reads reject. */
+/** The codecs whose values a store may lack, because it had no room for a peer's write. Reads of those codecs reject. */
 export class Overflow {
   readonly #codecIds = new Set<string>();
   readonly #onNew: (codecId: string) => void;
@@ -18,7 +18,7 @@ export class Overflow {
     return this.#refusals;
   }
 
-  /** Without an id: whether there is any such codec. */
+  /** Whether the store may lack values of this codec or, without an id, of any codec. */
   has(codecId?: string): boolean {
     return codecId === undefined ? this.#codecIds.size > 0 : this.#codecIds.has(codecId);
   }
@@ -35,7 +35,7 @@ export class Overflow {
     this.#codecIds.clear();
   }
 
-  /** The pairs to add to a full state, so that a newcomer which copies it knows what it lacks. */
+  /** The pairs to add to a full state, so that a newcomer which copies it knows which codecs the state is incomplete for. */
   marks(): readonly Uint8Array[] {
     if (!this.has()) return [];
     const value = new TextEncoder().encode([...this.#codecIds].join('\n'));

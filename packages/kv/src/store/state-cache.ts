@@ -2,14 +2,17 @@ import { sameBytes } from '@ml/wire/internal';
 import { joinPairs, splitPairs } from '../codecs/full-state.ts';
 import type { Entry } from './entries.ts';
 
-/** A shorter state is cheap to encode again, and a longer one is not worth its memory. */
+/**
+ * The sizes between which a full state is cached. A shorter state is cheap to encode again, and a longer one is not
+ * worth its memory.
+ */
 const MIN_BYTES = 4096;
 const MAX_BYTES = 1024 * 1024;
 const MAX_PAIRS = 256;
 
 /**
- * The last full state. Members that start together exchange full states many times between two changes. A write makes a
- * new entry, so no pair needs invalidation.
+ * Caches the last encoded full state. Members that start together exchange full states many times between two changes.
+ * A write makes a new entry, so no pair needs invalidation.
  */
 export class StateCache {
   #state: Uint8Array = new Uint8Array(0);
@@ -22,7 +25,10 @@ export class StateCache {
     return at === undefined ? undefined : this.#pairs[at];
   }
 
-  /** Whether `pair` is known to be the encoding of `entry`. Merges are idempotent, so it would change nothing. */
+  /**
+   * Whether `pair` is known to be the encoding of `entry`. Merges are idempotent, so merging such a pair would change
+   * nothing.
+   */
   matches(entry: Entry | undefined, pair: Uint8Array): boolean {
     const own = entry && this.pairOf(entry);
     return own !== undefined && sameBytes(own, pair);

@@ -4,7 +4,10 @@ import { BoundedLabel, type KvMetrics, MAX_LABEL_VALUES, OTHER_LABEL } from '../
 /** The metrics of tombstones by key. Only the first keys get series of their own. K-28 */
 export class TombstoneMetrics {
   readonly #metrics: KvMetrics;
-  /** Tombstones of the keys with a series in the gauge. Unlike that of a counter, it goes with its key. */
+  /**
+   * The number of tombstones of each key that has its own series in the gauge. Unlike a series of the counter metric,
+   * that series is removed together with its key.
+   */
   readonly #named = new Map<string, number>();
   /** Tombstones of the other keys that have any. */
   readonly #others = new Map<string, number>();
@@ -16,7 +19,8 @@ export class TombstoneMetrics {
 
   count(write: { key: string; codecId: string }, left: number, removed: number): void {
     const { key, codecId } = write;
-    // The key of a counter can name a user, and metrics are open to all who reach them.
+    // Counters get no series: a counter's key can name a user, and anybody who reaches the metrics endpoint can read
+    // it.
     if (codecId === counterCodec.id) return;
     const { tombstones, tombstonesRemoved } = this.#metrics;
     const before = this.#named.get(key);

@@ -3,9 +3,15 @@ import type { Clock } from '@ml/runtime';
 import type { SyncChannel } from './channel.ts';
 import type { SyncPeers } from './peers.ts';
 
-/** Members that start together take up to this long to hear of each other. */
+/**
+ * How long a change is repeated for members that join. Members that start together take up to this long to hear of each
+ * other.
+ */
 const REPEAT_MS = 5000;
-/** Larger or more frequent changes are left to broadcasts, which share the work and replace each other in their queue. */
+/**
+ * Larger or more frequent changes are left to broadcasts, because all members share the work of a broadcast, and a
+ * newer broadcast replaces an older one in the queue.
+ */
 const MAX_BYTES = 16 * 1024;
 const MAX_RECENT = 32;
 
@@ -34,7 +40,7 @@ export class Announcer {
     return true;
   }
 
-  /** Repeats the recent changes for a member that has just joined, because its copy may predate them. */
+  /** Repeats the recent changes for a member that has just joined, because the state that it has copied may predate them. */
   repeatFor(member: Member): void {
     this.#expire();
     for (const { message } of this.#recent) this.#channel.send(member, message);

@@ -18,9 +18,12 @@ export interface SyncChannelOptions {
   readonly transport: { readonly maxPacketBytes: number };
 }
 
-/** Sends and receives sync packets. The number of a packet's first protobuf field tells its kind. K-80 */
+/**
+ * Sends and receives sync packets, the messages that only our own stores understand. The number of a packet's first
+ * protobuf field tells its kind. K-80
+ */
 export class SyncChannel {
-  /** A longer message takes a stream, which costs a connection. */
+  /** The longest message that is sent as a packet. A longer message takes a stream, which costs a connection. */
   readonly maxBytes: number;
   readonly #parts: Pick<SyncParts, 'memberlist'>;
   readonly #log: Logger;
@@ -37,7 +40,10 @@ export class SyncChannel {
       Math.min(maxPacketBytes, MAX_PACKET_BYTES) - PACKET_OVERHEAD_BYTES - utf8Length(label);
   }
 
-  /** The handler gets whole packets, with their mark, and throws if one is malformed. */
+  /**
+   * Registers the handler for one kind of packet. The handler gets whole packets, including the leading marker byte,
+   * and throws if a packet is malformed.
+   */
   handle(firstField: number, handler: Handler): void {
     this.#handlers.set(firstField, handler);
   }

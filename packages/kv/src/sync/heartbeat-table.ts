@@ -1,6 +1,6 @@
 import type { Heartbeat } from '../codecs/heartbeats.ts';
 
-/** As the default limit of a ring's instances. */
+/** The most heartbeats in a table. It equals the default limit on a ring's instances. */
 const MAX_ROWS = 10_000;
 
 interface Row {

@@ -1,7 +1,10 @@
 import type { Memberlist } from '@ml/gossip';
 import type { KvStore } from '../store/store.ts';
 
-/** The parts of a member that sync messages concern. The last two can appear later, so read them at each use. */
+/**
+ * The parts of a member that sync messages concern. `memberlist` and `observer` can be set later, so read them at each
+ * use.
+ */
 export interface SyncParts {
   readonly store: KvStore;
   readonly memberlist: Memberlist | undefined;

@@ -3,7 +3,10 @@ import type { Runtime } from '@ml/runtime';
 import type { SyncParts } from './parts.ts';
 import { understandsSync } from './protocol.ts';
 
-/** A member that restarts under its name can come back as another release, and that causes no event. */
+/**
+ * How often the peers are classified again. A member that restarts under the same name can come back as another
+ * release, which causes no event.
+ */
 const RECHECK_MS = 2000;
 
 /** The other members, divided by whether they understand sync packets. */
@@ -19,13 +22,19 @@ export class SyncPeers {
     this.#parts = parts;
   }
 
-  /** Those that do, in a random order that lasts until they change. Empty if this member does not. */
+  /**
+   * The peers that understand sync packets, in a random order that is kept until the peers change. Empty if this member
+   * does not understand sync packets itself.
+   */
   get capable(): readonly Member[] {
     this.#update();
     return this.#capable;
   }
 
-  /** One that does not, although this member does. */
+  /**
+   * Some member that does not understand sync packets. Undefined if there is none, or if this member does not
+   * understand them itself.
+   */
   get incapable(): Member | undefined {
     this.#update();
     return this.#incapable;

@@ -3,7 +3,8 @@ import { assertNever } from '@ml/runtime/internal';
 /**
  * How a member passes on a change of a ring:
  * - `none`: vectors carry the change, or the other members get it from its author.
- * - `direct`: in a message to each peer. Nobody relays that, since vectors repair its loss.
+ * - `direct`: in a message to each peer. Nobody relays that message, since heartbeat vectors reveal and repair its
+ *   loss.
  * - `broadcast`: by gossip, which ends at the members that lack the ring's codec.
  * - `both`: by gossip, and in a message to each peer, which relays it like gossip.
  */
@@ -14,7 +15,10 @@ export interface RingChange {
   readonly via: 'cas' | 'gossip' | 'direct' | 'push_pull';
   /** Whether this member had no copy of the ring before. */
   readonly isFirstCopy: boolean;
-  /** Whether vectors can list all changed items. They list no tombstones, so a member that missed one would not notice. */
+  /**
+   * Whether vectors can list all changed items. Vectors list no tombstones, so a member that missed a tombstone would
+   * not notice.
+   */
   readonly isListable: boolean;
   /** Whether only timestamps have changed. A function, because most routes do not need the comparison. */
   isHeartbeat(): boolean;

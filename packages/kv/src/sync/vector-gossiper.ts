@@ -4,10 +4,16 @@ import type { Heartbeat, HeartbeatWriter } from '../codecs/heartbeats.ts';
 import { HeartbeatTable } from './heartbeat-table.ts';
 import { ALL_IDS, type VectorMessage } from './messages.ts';
 
-/** The *delay* is the time in which a heartbeat should reach all members. Below this one, vectors take more packets than broadcasts. */
+/**
+ * The bounds of the *delay*, the time in which a heartbeat should reach all members. Below the minimum, vectors take
+ * more packets than broadcasts.
+ */
 export const MIN_DELAY_MS = 1000;
 const MAX_DELAY_MS = 2000;
-/** Limits for how long one message can keep a gossiper running. */
+/**
+ * The longest heartbeat period that is accepted. It limits how long a single received message can keep a gossiper
+ * running.
+ */
 const MAX_PERIOD_MS = 600_000;
 /** A heartbeat is forwarded for this many delays, and no longer, because an observer must not spread stale data. K-65 */
 const FORWARD_DELAYS = 1.5;
@@ -35,9 +41,10 @@ export interface VectorContext {
 }
 
 /**
- * Spreads the heartbeats of one key by push-pull gossip. In each round it sends its recent heartbeats to the next peer, which
- * answers with any that the vector lacked. The fan-out follows the share of peers that answer, so that one exchange succeeds in a
- * round however many members have failed, and the survivors get no more work than before. K-81
+ * Spreads the heartbeats of one key by push-pull gossip. In each round it sends its recent heartbeats to the next peer,
+ * which answers with any that the vector lacked. The fan-out adapts to the share of peers that answer. So about one
+ * exchange succeeds in each round however many members have failed, and the surviving members get no more work than
+ * before. K-81
  */
 export class VectorGossiper implements Disposable {
   readonly table: HeartbeatTable = new HeartbeatTable();
@@ -82,7 +89,7 @@ export class VectorGossiper implements Disposable {
     this.table.merge(heartbeats, this.#now);
   }
 
-  /** @param sender undefined if this member has not heard of it yet */
+  /** @param sender undefined if this member does not know the sender yet */
   onVector(message: VectorMessage, sender: Member | undefined): void {
     const { range } = message;
     if (this.#writer === undefined) this.#pace = bounded(message);
@@ -118,7 +125,10 @@ export class VectorGossiper implements Disposable {
     return this.#now - FORWARD_DELAYS * this.#pace.maxDelayMs;
   }
 
-  /** Push-pull gossip reaches n members in about log₂ n rounds. Small clusters get a little more than that. */
+  /**
+   * The time between rounds. Push-pull gossip reaches n members in about log₂ n rounds, which must fit in the delay.
+   * Small clusters get slightly more rounds than that.
+   */
   get #roundMs(): number {
     return Math.ceil(this.#pace.maxDelayMs / Math.log2(this.#context.peers().length + 3));
   }
@@ -126,7 +136,8 @@ export class VectorGossiper implements Disposable {
   #round(): void {
     const { periodMs, maxDelayMs } = this.#pace;
     const periodAgo = this.#now - periodMs;
-    // An instance that is leaving goes on writing heartbeats while it drains.
+    // An ended writer is dropped only once it has stopped writing, because an instance that is leaving still writes
+    // heartbeats while it drains.
     if (this.#writtenAt < periodAgo - maxDelayMs && this.#writer?.hasEnded())
       this.#writer = undefined;
     this.table.forgetBefore(periodAgo - REMEMBER_DELAYS * maxDelayMs);
@@ -136,8 +147,9 @@ export class VectorGossiper implements Disposable {
     }
     this.#timer = this.#context.runtime.timers.after(this.#roundMs, () => this.#round());
     const heartbeats = this.table.arrivedAfter(this.#recentSince);
-    // An empty vector fetches a heartbeat that is due. Pushing alone would take twice as long to reach everybody.
-    // A standby has written nothing, and must soon learn whether the process with its id still runs.
+    // Even an empty vector is sent if some heartbeat is due, because the answer fetches that heartbeat. Pushing alone
+    // would take twice as long to reach everybody. An empty table counts as due: a standby has written nothing, and
+    // must soon learn whether the other process with its id still runs.
     const isDue = this.table.isEmpty || this.table.hasArrivalBefore(periodAgo + maxDelayMs / 2);
     if (heartbeats.length === 0 && !isDue) return;
     for (const peer of this.#nextPeers()) this.#send(peer, { heartbeats });

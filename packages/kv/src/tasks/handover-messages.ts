@@ -19,16 +19,19 @@ export interface Peer {
   readonly incarnation: number;
 }
 
-/** "Do you hold this key?" */
+/** Asks a member whether it holds a key, that is, whether it runs or is about to run the key's task. */
 export interface Question {
-  /** The answer repeats it. */
+  /** Identifies the question. The answer repeats this number. */
   readonly ticket: number;
   readonly key: string;
   /** The key of a plain value; empty if the task has no checkpoint. */
   readonly checkpointKey: string;
   /** The timestamp of the asker's checkpoint plus 1, or 0 if it has none. */
   readonly checkpointVersion: number;
-  /** If positive, the asker wants no consent. It asks whether the receiver has started the key's task within this time. */
+  /**
+   * If positive, the asker wants no consent. The asker has been paused, and asks whether the receiver has started the
+   * key's task within the last `pausedMs` milliseconds.
+   */
   readonly pausedMs?: number;
 }
 
@@ -45,22 +48,28 @@ export interface HandoverMessage {
   readonly from: Peer;
   /** Whether the sender has joined so recently that others may not know it. */
   readonly isNew: boolean;
-  /** The new members that have asked the sender. */
+  /** The new members that have recently asked the sender a question. */
   readonly newcomers: readonly Peer[];
-  /** For a new member: those that have just left. They may not have known it, and so not have told it. */
+  /**
+   * Only in a message to a new member: the members that have just left. They may not have known the new member, and so
+   * may not have told it of their leave.
+   */
   readonly leavers: readonly Peer[];
   readonly questions: readonly Question[];
   readonly answers: readonly Answer[];
 }
 
-/** Parts of at most `maxBytes`. A longer part has a long checkpoint or key, or many newcomers. */
+/**
+ * Encodes a message in parts of at most `maxBytes`. A part is longer only if it has a long checkpoint or key, or many
+ * newcomers.
+ */
 export function encodeHandoverMessage(message: HandoverMessage, maxBytes: number): Uint8Array[] {
   const header = encodeHeader(message);
   const items = [...message.questions, ...message.answers];
   if (items.length === 0) return [header];
   const roomBytes = maxBytes - header.length;
   const parts: ProtobufWriter[] = [];
-  // What fits in no packet shares one part, so that it needs only one stream.
+  // All items that fit in no packet share one part, so that they need only one stream.
   let large: ProtobufWriter | undefined;
   let packet: ProtobufWriter | undefined;
   let usedBytes = 0;

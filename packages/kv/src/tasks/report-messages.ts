@@ -26,9 +26,9 @@ interface TaskPlacement {
 /** One call of `runPerKey()` on one instance. */
 export interface TaskReport {
   readonly instance: string;
-  /** The same on all instances that run the same program. */
+  /** The name of the `runPerKey()` call. It is the same on all instances that run the same program. */
   readonly call: string;
-  /** The number of all keys, with those of other instances. */
+  /** The number of all keys, including those of other instances. */
   readonly keyCount: number;
   /** The options that decide where a key runs. Undefined from a worker of 0.11. */
   readonly placement?: TaskPlacement;

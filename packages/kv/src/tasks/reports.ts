@@ -12,11 +12,11 @@ import {
 import type { TaskSender } from './sender.ts';
 
 const TASKS_PER_PAGE = 500;
-/** A worker with more pages counts as one that does not answer. */
+/** A worker with more pages than this is treated as if it did not answer. */
 const MAX_PAGES = 400;
 const REPEAT_MS = 500;
 const REQUESTS_PER_PAGE = 4;
-/** Listings that are kept at one time for their further pages. */
+/** The most listings that are kept at one time, to answer the requests for their further pages. */
 const MAX_SNAPSHOTS = 8;
 
 interface Source {
@@ -55,7 +55,7 @@ export class TaskReports implements Disposable {
     const calls = new Map<string, TaskReport>();
     for (let page = 0; ; page += 1) {
       const answer = await this.#request(member, { ticket, page, ring, from: self.name });
-      // A crashed member stays listed for a while, and a new process may have its address.
+      // Checks who has answered: a crashed member stays listed for a while, and a new process may have its address.
       if (answer?.from !== member.name || answer.pageCount > MAX_PAGES) return undefined;
       for (const report of answer.reports) {
         const id = JSON.stringify([report.instance, report.call]);
@@ -113,7 +113,10 @@ export class TaskReports implements Disposable {
   }
 }
 
-/** A call without tasks has a page too: it shows that the member is a worker. */
+/**
+ * Splits a report into pages. A `runPerKey()` call without tasks gets one page too, which shows that the member is a
+ * worker.
+ */
 function pagesOf(report: TaskReport): readonly TaskReport[] {
   const length = Math.max(1, Math.ceil(report.tasks.length / TASKS_PER_PAGE));
   return Array.from({ length }, (_, at) => ({

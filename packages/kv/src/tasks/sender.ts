@@ -3,7 +3,10 @@ import type { SyncChannel } from '../sync/channel.ts';
 
 const MAX_STREAMS = 64;
 
-/** Sends the messages about tasks, in a packet if they fit and on a stream otherwise. Whoever asks repeats what gets lost. */
+/**
+ * Sends the messages about tasks, in a packet if they fit and on a stream otherwise. Messages can be lost, so the
+ * asking member repeats its questions.
+ */
 export class TaskSender {
   readonly #channel: SyncChannel;
   #streams = 0;
