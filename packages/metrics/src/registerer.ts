@@ -52,8 +52,8 @@ export interface GaugeSpec<L extends string> extends MetricSpec<L> {
   /** Called at each scrape to set the gauge. If it throws or rejects, the scrape fails. */
   readonly collect?: (gauge: Gauge<L>) => void;
   /**
-   * When it aborts, `collect` is not called any more, so that a closed component can be freed. The last values stay
-   * until {@link Gauge.reset} or {@link Gauge.remove}.
+   * When this signal aborts, `collect` is not called any more, so that a closed component can be freed. The last values
+   * stay until {@link Gauge.reset} or {@link Gauge.remove}.
    */
   readonly signal?: AbortSignal;
 }

@@ -214,7 +214,7 @@ function networkFault(options: ListenOptions & Pick<OpenOptions, 'network'>): st
 
 function portsToTry(port: number | undefined): readonly number[] {
   if (port === undefined) return DEFAULT_PORTS;
-  // The system picks a port that is free for TCP. It may be taken for UDP.
+  // Port 0 is tried several times: the system picks a port that is free for TCP, but that port may be in use for UDP.
   return port === 0 ? DEFAULT_PORTS.map(() => 0) : [port];
 }
 

@@ -5,7 +5,7 @@ import { parseIp } from './ip.ts';
 
 /** The most seeds whose route is looked up. The members of a cluster are in only a few networks. */
 const MAX_ROUTES = 16;
-/** Any port will do. */
+/** The port that the UDP socket connects to. Any port will do, since no packet is sent. */
 const DISCARD_PORT = 9;
 
 /** The seeds among these hosts that are IPs, with the source address that the system would use for each. */
@@ -19,7 +19,10 @@ export async function routeSeeds(hosts: readonly string[]): Promise<readonly See
   return seeds;
 }
 
-/** Connecting a UDP socket selects a route without sending a packet. */
+/**
+ * The source address that the system would use to reach `host`. Connecting a UDP socket selects a route without sending
+ * a packet.
+ */
 function sourceFor(host: string): Promise<Uint8Array | undefined> {
   return new Promise((resolve) => {
     const socket = createSocket(host.includes(':') ? 'udp6' : 'udp4');

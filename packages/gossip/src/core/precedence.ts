@@ -18,7 +18,7 @@ export type Claim =
 
 /**
  * `replace`: the claim supersedes what is known. `confirm`: the member is suspect already, and this is one more
- * accusation. `conflict`: two members use one name. `stale`: the claim is old.
+ * accusation. `conflict`: two members use one name. `stale`: the claim is outdated.
  */
 export type Verdict = 'replace' | 'confirm' | 'conflict' | 'stale';
 

@@ -44,7 +44,10 @@ export class PushPuller {
     if (intervalMs > 0) this.#schedule(now + (stagger ? random.int(intervalMs) : 0));
   }
 
-  /** The full state of this member. `join`: the push/pull was started to join a cluster. A greeting has only this member's record. */
+  /**
+   * The full state of this member. `join`: the push/pull was started to join a cluster. With `isGreeting`, the state
+   * has only this member's own record instead of all members.
+   */
   localState(join: boolean, userState?: Uint8Array, isGreeting = false): PushPull {
     const { members, delegates, ask } = this.#context;
     const { ownEntry } = this.#membership;
@@ -116,7 +119,8 @@ export class PushPuller {
 
   #refusal(records: readonly PushPullRecord[], join: boolean): MergeRefusal | undefined {
     const { delegates, members, ask } = this.#context;
-    // A state without records, as the answer to a greeting, cannot make two clusters one.
+    // The protocol versions are not checked for a state without member records, because merging it cannot join two
+    // clusters.
     const mismatch = records.length > 0 ? versionMismatch(records, members.all()) : undefined;
     if (mismatch !== undefined) return { by: 'protocol_versions', text: mismatch };
     const { merge } = delegates;

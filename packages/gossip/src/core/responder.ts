@@ -74,7 +74,7 @@ export class Responder {
     const { self, metrics, log } = this.#context;
     if (node === '' || node === self.name) return true;
     metrics.rejected('other_name');
-    // Routine after a restart at the same address.
+    // Logged only as info, because this is routine after a restart at the same address.
     log.info(
       { wanted: node, from: formatAddress(from) },
       'got a ping for a node with another name: this node probably has its old address',

@@ -12,7 +12,10 @@ export interface Route {
    * the order. Default: all members are. G-59
    */
   readonly isNear?: (entry: MemberEntry) => boolean;
-  /** A bridge of another zone, which is chosen first unless it is gone. Set only if this member is a bridge itself. */
+  /**
+   * A bridge of another zone, which is chosen first unless its state rules it out. Set only if this member is a bridge
+   * itself.
+   */
   readonly preferred: MemberEntry | undefined;
 }
 

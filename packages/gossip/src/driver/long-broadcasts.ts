@@ -49,7 +49,8 @@ export class LongBroadcasts implements AsyncDisposable {
 
   async [Symbol.asyncDispose](): Promise<void> {
     const timers = unfakedTimers(this.#runtime.timers);
-    // A test may await `close()` without advancing its virtual time, and a wait on those timers would never end.
+    // Under virtual time, the streams are cut at once. A test may await `close()` without advancing its virtual time,
+    // and a wait on those timers would never end.
     if (timers === this.#runtime.timers) this.#closed.abort();
     using _limit = timers.after(CLOSE_LIMIT_MS, () => this.#closed.abort());
     await Promise.allSettled([...this.#sending.values()].flatMap((open) => [...open]));

@@ -21,7 +21,8 @@ export async function seedIps(
     readonly signal?: AbortSignal | undefined;
   },
 ): Promise<readonly string[]> {
-  // One lookup for each entry, so that a silent name does not hide the others. Only the IPs matter, so any port will do.
+  // One lookup for each entry, so that a name without a DNS answer does not hide the others. Only the IPs matter, so
+  // any port will do.
   const views = await Promise.all(
     joinEntries(join).map((entry) =>
       Seeds.detached({ entries: [entry], defaultPort: 1, resolver, runtime }).lookUp({

@@ -6,9 +6,12 @@ import { HOSTS_GRACE_MS, type Seeds, type SeedView, type WaitOptions } from './s
 
 /** Waits between two lookups of the join entries. K-35 */
 const LOOKUP_BACKOFF = { minMs: 100, maxMs: 5000, maxRetries: 10 };
-/** How long a silent name holds up the other seeds. Longer than one lost query, which the resolver repeats after 5 s. */
+/**
+ * How long a name without a DNS answer holds up the other seeds. That is long enough to survive one lost query, which
+ * the resolver repeats after 5 s.
+ */
 const LOOKUP_LIMIT_MS = 8000;
-/** Every fourth lookup may take this long, or a name that is only slow would never be found. */
+/** Every fourth lookup may take this long. Otherwise a name whose answer is merely slow would never be found. */
 const LONG_LOOKUP_LIMIT_MS = 60_000;
 const LONG_LOOKUP_EVERY = 4;
 
@@ -23,12 +26,12 @@ export class Discovery {
     this.#runtime = runtime;
   }
 
-  /** One lookup, down to IPs. Never rejects. */
+  /** Looks the seeds up once, and resolves their host names to IPs. Never rejects. */
   once(wait: WaitOptions): Promise<SeedView> {
     return this.#seeds.lookUp({ timeoutMs: this.#nextLimitMs(), ...wait });
   }
 
-  /** A lookup that fails is repeated up to ten times. One that hangs is repeated only if there is no other seed. K-35 */
+  /** A lookup that fails is repeated up to ten times. A lookup that hangs is repeated only if there is no other seed. K-35 */
   async withRetries(wait: WaitOptions, deadline?: AbortSignal): Promise<Resolution> {
     const backoff = new Backoff(LOOKUP_BACKOFF, this.#runtime.random);
     for (;;) {

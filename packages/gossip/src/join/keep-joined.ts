@@ -77,7 +77,7 @@ export async function keepJoined(
   created = memberlist;
   onAbort(memberlist.closed, ({ reason }) => closed.abort(reason));
   const first = seeds.entries.length > 0 ? schedule.atStart() : Promise.resolve();
-  // The first attempt rejects only when the memberlist is closed.
+  // The rejection is ignored, because the first attempt rejects only when the memberlist is closed.
   first.then(() => schedule.inBackground()).catch(() => {});
   using limit = timeoutSignal(runtime, { limitMs: START_LIMIT_MS, what: WHAT, signal });
   await untilAborted(first, limit.signal, WHAT).catch((err: unknown) =>

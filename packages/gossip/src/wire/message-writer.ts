@@ -11,7 +11,7 @@ import {
 import { KEY } from './message-keys.ts';
 import { bytesBound, MsgpackWriter, nameBound } from './msgpack-writer.ts';
 
-/** More bytes than any message needs for everything except names and byte strings. */
+/** An upper bound on the bytes that any message needs, apart from its names and byte strings. */
 const FIXED_BOUND_BYTES = 160;
 
 /** Encodes a ping, for a packet or a stream. */

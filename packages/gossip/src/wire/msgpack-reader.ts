@@ -3,7 +3,7 @@ import { ValueScanner } from './scanner.ts';
 
 /** Up to this length, a loop of our own is faster than `TextDecoder` and `slice`. */
 const SHORT_TEXT_BYTES = 64;
-/** One array of each length. They are used repeatedly as arguments of `String.fromCharCode`. */
+/** One reusable array of each length, to pass as the arguments of `String.fromCharCode`. */
 const CHAR_CODES: readonly number[][] = Array.from({ length: SHORT_TEXT_BYTES + 1 }, (_, length) =>
   new Array<number>(length).fill(0),
 );

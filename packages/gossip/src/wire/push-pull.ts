@@ -6,9 +6,9 @@ import { MAX_PORT, MAX_UINT32, NO_BYTES } from './message-reader.ts';
 import type { MsgpackReader } from './msgpack-reader.ts';
 import { bytesBound, keyBytes, MsgpackWriter, nameBound } from './msgpack-writer.ts';
 
-/** More bytes than a record needs for everything except its name and byte strings. */
+/** An upper bound on the bytes that a record needs, apart from its name and byte strings. */
 const RECORD_BOUND_BYTES = 80;
-/** More bytes than the header needs. */
+/** An upper bound on the bytes that the header needs. */
 const HEADER_BOUND_BYTES = 64;
 
 const KEY = {

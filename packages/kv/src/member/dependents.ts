@@ -4,9 +4,9 @@ import type { AnyMergeable } from '../codecs/mergeable.ts';
 
 /** Something that keeps an entry in the store and must stop with it, such as an instance of a ring. */
 export interface StoreDependent {
-  /** Called before the store leaves. It must resolve promptly once `deadline` aborts. */
+  /** Called before the store leaves. The result must resolve promptly once `deadline` aborts. */
   leave(deadline: AbortSignal): Promise<void>;
-  /** Called when the store closes. It must stop its timers and tasks. */
+  /** Called when the store closes. The dependent must stop its timers and tasks. */
   stop(): void;
   /** Gets the async stack of each caller that awaits the store's leave. {@link leave} must not wait for that caller in turn. */
   onAwaited?(stack: string): void;

@@ -14,7 +14,7 @@ import type { AllKvOptions, KvEvent } from './options.ts';
 import { type JoinObstacle, STAGES } from './readiness.ts';
 import { ValuesCopy } from './values-copy.ts';
 
-/** Two seconds to connect and two for the exchange, as in dskit. */
+/** The time limit of one attempt to join: two seconds to connect and two for the exchange, as in dskit. */
 const ATTEMPT_LIMIT_MS = 4000;
 /** How often a newcomer asks again for a state that it could not decode. */
 const REPULL_MS = 5000;
@@ -231,7 +231,7 @@ export class Joining implements Disposable {
       (isMerging
         ? 'the state of another member is being merged'
         : memberlist && this.valuesCopy?.advance(memberlist));
-    // A large state is merged over several turns of the event loop.
+    // Checks again in the next turn, because a large state is merged over several turns of the event loop.
     this.#nextUpdate?.[Symbol.dispose]();
     if (isMerging) this.#nextUpdate = this.#options.runtime.timers.after(0, () => this.#update());
   }

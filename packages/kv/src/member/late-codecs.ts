@@ -9,7 +9,7 @@ import { StatePuller } from './state-puller.ts';
 /** `joinRing()` registers this codec after the store has joined, so its values are no sign of a wrong configuration. */
 export const RING_CODEC_ID = 'ringDesc';
 const PULL_LIMIT_MS = 2000;
-/** The size of one full state. */
+/** The most bytes of rings that are held while their codec is missing: the size of one full state. */
 const MAX_HELD_BYTES = 20 * 1024 * 1024;
 
 /** Registers codecs on a running store, and fetches the values that the store had to drop while it lacked the codec. K-70 */

@@ -16,7 +16,10 @@ const PAUSE_MS = 2500;
  * can drain.
  */
 const MUTE_MS = 5000;
-/** Half of dskit's default stream timeout, within which the asking member needs the answer. */
+/**
+ * The time limit for pulling a state on behalf of another member. It is half of dskit's default stream timeout, within
+ * which the asking member needs the answer.
+ */
 const PROXY_LIMIT_MS = 1000;
 /** An observer drops the entries that the cluster no longer has this often. */
 const AUDIT_INTERVAL_MS = 60_000;

@@ -11,8 +11,8 @@ import type { Pulled, PulledState } from './state-puller.ts';
  */
 const WITNESSES = 3;
 /**
- * A key that none of the sampled members has is dropped only after it has not changed for this long. If other members
- * still hold the key, it keeps changing.
+ * A key that none of the sampled members has is dropped only after it has not changed for this long, unless all members
+ * have answered. If other members still hold the key, it keeps changing.
  */
 const IDLE_MS = 300_000;
 
@@ -56,7 +56,7 @@ export class ReplicaAudit {
     for (const key of this.#items.keys()) {
       const values = this.#valuesOf(key, states);
       const stale = this.#unconfirmed(key, values);
-      // A program may have begun to write the key meanwhile.
+      // Skips a key that is no longer observed, because a program may have begun to write it meanwhile.
       if (stale.length === 0 || !isObserved(key, this.#store.get(key)?.codecId ?? '')) continue;
       const isIdle = nowUnixMs - (this.#store.changedUnixMs(key) ?? 0) > IDLE_MS;
       if (!haveAllAnswered && (isIdle ? states : values).length < WITNESSES) continue;

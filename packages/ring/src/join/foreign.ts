@@ -94,7 +94,8 @@ export class ForeignRingGuard {
     this.#own = own;
     this.#runtime = runtime;
     this.#members = gossip;
-    // A member that others cannot recognise must not rely on recognising them.
+    // Other members recognise ours by that metadata. A member that does not publish it must not rely on recognising the
+    // others by theirs.
     this.#gossip = gossip && peerOf(gossip.self, ring.key).isOurs ? gossip : undefined;
   }
 
@@ -168,7 +169,7 @@ export class ForeignRingGuard {
     return instance && { instance, isCertain: false };
   }
 
-  /** For a store that publishes no metadata, such as that of `joinKv()`. */
+  /** Finds a suspect instance if the store publishes no metadata, as with `joinKv()`. */
   #findWithoutMetadata(suspects: readonly InstanceDesc[]): Finding | undefined {
     const { key, name } = this.#ring;
     // A ring named `pattern` gets Loki's key by coincidence, so that key alone proves nothing.
@@ -176,7 +177,8 @@ export class ForeignRingGuard {
     const members = this.#members?.members({ all: true }) ?? [];
     const gossipAddrs = new Set(members.map(({ address }) => `${address.host}:${address.port}`));
     for (const { id, addr } of suspects) {
-      // A product registers its gRPC port, never its gossip port.
+      // An instance at a member's gossip address is ours, because a Grafana product registers its gRPC port, never its
+      // gossip port.
       if (gossipAddrs.has(addr.replace(IPV6_BRACKETS, '')))
         this.#ours.set(id, { addr, untilUnixS: Number.POSITIVE_INFINITY });
     }

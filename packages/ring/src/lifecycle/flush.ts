@@ -1,7 +1,7 @@
 import { onAbort, timeoutSignal, untilAborted } from '@ml/runtime/internal';
 import type { CommonLifecyclerOptions } from './types.ts';
 
-/** Leaves time to unregister within Kubernetes' grace period of 30 s. */
+/** The default time limit of `flush`. It leaves time to unregister within Kubernetes' grace period of 30 s. */
 const DEFAULT_TIMEOUT_MS = 20_000;
 const WARNING_INTERVAL_MS = 5000;
 

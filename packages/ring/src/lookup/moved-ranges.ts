@@ -24,7 +24,7 @@ export function* movedRanges(old: RangeOwners, next: RangeOwners): Generator<Mov
   let open: MovedRange | undefined;
   for (let i = 0, j = 0, first = 0; first < TOKEN_SPACE; ) {
     const end = Math.min(old.tokens[i] ?? TOKEN_SPACE, next.tokens[j] ?? TOKEN_SPACE);
-    // A token of 0 has no keys below it.
+    // Skips an empty range: a token of 0 has no keys below it.
     if (end > first) {
       const before = old.idIn(i);
       const after = next.idIn(j);

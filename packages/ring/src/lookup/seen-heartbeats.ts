@@ -3,7 +3,10 @@ import type { InstanceDesc } from '../model/instance.ts';
 
 /** Heartbeats of one instance that arrive closer together than this come from one backlog. */
 const MIN_GAP_MS = 500;
-/** Timestamps are whole seconds, so two intervals of one period differ by up to 2 s. */
+/**
+ * How much two intervals may differ and still count as the same period. Timestamps are whole seconds, so such intervals
+ * differ by up to 2 s.
+ */
 const TOLERANCE_MS = 2000;
 const TOLERATED_SHARE = 1 / 4;
 
@@ -21,7 +24,7 @@ const PUNCTUAL: Delay = { delayMs: 0, isUnconfirmed: false };
 /** The latest heartbeat of an instance. */
 export interface SeenHeartbeat extends Delay {
   readonly heartbeatUnixS: number;
-  /** When it was first seen, on the monotonic clock. */
+  /** When the heartbeat was first seen, on the monotonic clock. */
   readonly at: number;
   /**
    * The difference between this timestamp and the previous one. Undefined if this is the first heartbeat that we have

@@ -14,7 +14,7 @@ export interface HostStream extends Stream {
 /** A transport, as the network sees it. */
 export interface HostTransport extends Transport {
   readonly host: SimHost;
-  /** Whether it takes packets and streams. */
+  /** Whether the transport accepts packets and streams. */
   readonly listening: boolean;
   receive(packet: Packet): void;
   accept(stream: HostStream, type: StreamType): void;

@@ -149,7 +149,7 @@ export class NodeTcpSocket implements TcpSocket {
     events?.onClose(this.#failure);
   }
 
-  /** Node.js reports no error for a write that was lost because the socket was destroyed. */
+  /** The error for a write to a destroyed socket. Node.js itself reports no error for a write that was lost in this way. */
   #lost(): Error | undefined {
     if (!this.#socket.destroyed) return undefined;
     return this.#failure?.error ?? new StreamError('the socket was closed');
@@ -188,7 +188,8 @@ function hasUnsendableRecords(socket: Socket): boolean {
 export function resetSocket(socket: Socket): void {
   const isFinished = socket.destroyed || (socket.writableEnded && socket.writableLength === 0);
   if (!isFinished) {
-    // resetAndDestroy() refuses a TLS socket, and no public property leads to the TCP handle that destroy() closes.
+    // Resetting a TLS socket needs its private handle: resetAndDestroy() refuses a TLS socket, and no public property
+    // leads to the TCP handle that destroy() closes.
     const handle = Reflect.get(socket, '_handle');
     // On Deno, a reset of that handle would keep the process alive.
     const tcp = 'Deno' in globalThis ? undefined : handle?._parent;

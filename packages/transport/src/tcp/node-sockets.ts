@@ -10,7 +10,10 @@ import type { TcpSockets } from './sockets.ts';
 
 /** With TLS, how long to wait for the receiver of a packet to close the connection. See packet-sender.ts. */
 const TLS_LINGER_MS = 1000;
-/** Shorter than the idle timeouts of cloud NAT gateways and load balancers, which begin at 4 minutes. */
+/**
+ * The idle time before a TCP keep-alive probe. It is shorter than the idle timeouts of cloud NAT gateways and load
+ * balancers, which begin at 4 minutes.
+ */
 const KEEPALIVE_MS = 200_000;
 
 /** The sockets of the operating system. Closing them disposes `security`. */

@@ -12,7 +12,7 @@ import type { TcpSocket, TcpSockets } from './sockets.ts';
 import { encodePacket } from './wire.ts';
 import { Writers } from './writers.ts';
 
-/** Connections that have sent their packet and wait for the receiver to close them. */
+/** The most connections that may linger, that is, wait for the receiver to close them after their packet was sent. */
 const MAX_LINGERING = 256;
 const MAX_FAILING = 1024;
 /** A failure to send to a member is logged once in this time. T-27 */
@@ -166,7 +166,8 @@ export class PacketSender {
         write.add(socket);
         const bytes = encodePacket({ sender: this.#sender, payload, digest: md5(payload) });
         metrics.sentBytes.inc(bytes.length);
-        // Closing a plain socket sends its FIN too, which saves a system call and a turn.
+        // Without TLS, the socket is closed right after the write, without end(). Closing sends the FIN too, which
+        // saves a system call and a turn of the event loop.
         const isPlain = this.#sockets.lingerMs === 0;
         socket.write(bytes, (error) => {
           if (isPlain && error === undefined) onSent();

@@ -3,9 +3,9 @@ import type { TcpTransportSettings } from './options.ts';
 
 /** A write that takes longer is stalled, and gives its writer back. */
 const STALL_MS = 50;
-/** Stalled writes to all peers together. Each holds a socket until its timeout. */
+/** The most stalled writes, to all peers together. Each holds a socket until its timeout. */
 const MAX_STALLED = 1024;
-/** Peers that are remembered as slow while nothing is sent to them. */
+/** The most peers that are remembered as slow while nothing is sent to them. */
 const MAX_IDLE_PEERS = 4096;
 
 /** A packet that needs a writer. */

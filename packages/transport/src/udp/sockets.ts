@@ -8,7 +8,7 @@ export interface DatagramEvents {
 
 /** A bound UDP socket. */
 export interface DatagramSocket {
-  /** Whether its address family lets it send to this IP. */
+  /** Whether the socket's address family lets it send to this IP. */
   reaches(host: string): boolean;
   /** `done` is called once, later: when the system has taken the datagram, or with an error. */
   send(to: Address, bytes: Uint8Array, done: (error: Error | null) => void): void;
