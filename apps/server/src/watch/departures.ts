@@ -1,4 +1,4 @@
-import { crashedUnixSOf } from '@ml/ring/internal';
+import { crashedUnixSOf, FORGOTTEN_ADDR } from '@ml/ring/internal';
 import { InstanceDesc, RingDesc } from '@ml/ring/model';
 import { BoundedMap } from '@ml/runtime/internal';
 import { type End, type Start, successorsOf } from './succession.ts';
@@ -28,17 +28,18 @@ interface Gone extends Departure, End {
 const MAX_REMEMBERED = 5000;
 /** Until a start is this old, later leaves and crashes can change whom it has replaced. */
 const FINAL_AFTER_MS = 3_600_000;
-/** The address in the tombstone of an instance that an operator has forgotten. Readers of a ring skip tombstones. */
-const FORGOTTEN = 'forgotten';
 
-/** The name of a StatefulSet's pod, as the set and the ordinal. A Deployment's suffix has five characters. */
-export const ORDINAL: RegExp = /^(.*-)(0|[1-9]\d{0,3})$/;
+/**
+ * The name of a StatefulSet's pod, as the set and the ordinal. A Deployment's suffix has five characters. The name of a
+ * machine that ends in its IP, such as `ip-10-0-1-17`, has no ordinal.
+ */
+export const ORDINAL: RegExp = /^(?!.*(?:-\d{1,3}){4}$)(.*-)(0|[1-9]\d{0,3})$/;
 
 /** The tombstone that says that an instance will not return. It must be newer than the one in `stored` to replace it. */
 export function forgottenTombstone(id: string, stored: RingDesc, unixMs: number): InstanceDesc {
   const formerUnixS = stored.get(id)?.heartbeatUnixS ?? 0;
   const heartbeatUnixS = Math.max(Math.floor(unixMs / 1000), formerUnixS + 1);
-  return InstanceDesc.of({ id, state: 'LEFT', addr: FORGOTTEN, heartbeatUnixS });
+  return InstanceDesc.of({ id, state: 'LEFT', addr: FORGOTTEN_ADDR, heartbeatUnixS });
 }
 
 /**
@@ -100,7 +101,7 @@ export class Departures {
         if (this.#lastHeartbeatOf(entry.id) === undefined) this.#arrive(entry, 0);
         this.#depart(entry, Math.min(unixMs, entry.heartbeatUnixS * 1000), crashedUnixSOf(entry));
       } else if (!old.isLeft) this.#depart(old, unixMs, crashedUnixSOf(entry) ?? silentSince(old));
-      if (entry.addr === FORGOTTEN) this.#forget(entry.id);
+      if (entry.addr === FORGOTTEN_ADDR) this.#forget(entry.id);
     }
     // Without a tombstone: the key was deleted, or this node was cut off for longer than tombstones last.
     for (const [at, old] of before.instances.entries()) {

@@ -1,3 +1,5 @@
+import { ringCodec } from '@ml/ring';
+import { forgetInstance } from '@ml/ring/lifecycle';
 import { expect, test } from 'vitest';
 import { troubleOver } from '../../web/model/journal.ts';
 import { verdictOf } from '../../web/model/verdict.ts';
@@ -200,4 +202,24 @@ test('a restart under a new name does not hide a crash', async () => {
   await start('e');
   await wait(5);
   expect((await verdict()).headline).toBe('a is missing');
+});
+
+test('a crashed server that a program forgets is not missing', async () => {
+  const { cluster, all, kill, wait, verdict } = await servers([...'abcd']);
+  kill(all[0]);
+  await wait(1);
+  await cluster.during(forgetInstance(all[1].kv.client(ringCodec), 'collectors/ml-ring', 'a'));
+  await wait(5);
+  expect((await verdict()).word).toBe('Healthy');
+});
+
+test('a machine that is named after its IP is replaced under another name', async () => {
+  const { all, kill, start, wait, verdict } = await servers(
+    [17, 4, 230, 96].map((host) => `ip-10-0-1-${host}`),
+  );
+  kill(all[0]);
+  await wait(1);
+  await start('ip-10-0-2-51');
+  await wait(5);
+  expect((await verdict()).word).toBe('Healthy');
 });

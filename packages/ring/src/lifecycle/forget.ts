@@ -16,6 +16,6 @@ export async function forgetInstance(
     if (ring?.has(id) !== true) {
       throw new UnknownInstanceError(id, ring === undefined ? [] : nearestIds(ring, id));
     }
-    return ring.delete(id);
+    return ring.delete(id).withDropReason('forgotten');
   });
 }

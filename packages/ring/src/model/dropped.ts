@@ -2,25 +2,34 @@ import type { InstanceDesc } from './instance.ts';
 
 /**
  * The key in `versions` under which a tombstone keeps the instance's last heartbeat. No component of dskit uses this
- * number. Readers of a ring skip tombstones, but members relay them with all their fields.
+ * number, and readers of a ring skip tombstones.
  */
 const LAST_HEARTBEAT = 0x6d6cn;
 
-/**
- * The tombstone of an instance that is forgotten because it has gone silent. Unlike a plain tombstone, it records the
- * instance's last heartbeat. R-77
- */
-export function droppedTombstone(instance: InstanceDesc, nowUnixMs: number): InstanceDesc {
+/** The address in the tombstone of an instance that will not return. R-62 */
+export const FORGOTTEN_ADDR = 'forgotten';
+
+/** Why a member removes other instances: their heartbeats have stopped, or an operator says that they will not return. */
+export type DropReason = 'silent' | 'forgotten';
+
+/** The tombstone of an instance that a local writer has removed. Without a reason, it is the same as dskit's. R-77 */
+export function tombstoneOf(
+  instance: InstanceDesc,
+  nowUnixMs: number,
+  reason: DropReason | undefined,
+): InstanceDesc {
   const { heartbeatUnixS, state } = instance;
+  // Peers refuse a tombstone that is older than the entry. R-17
   const tombstone = instance.tombstone(Math.max(Math.floor(nowUnixMs / 1000), heartbeatUnixS));
-  // An instance that had announced its stop did not crash, and gets a plain tombstone.
-  if (state === 'LEAVING') return tombstone;
+  if (reason === 'forgotten') return tombstone.with({ addr: FORGOTTEN_ADDR });
+  // An instance that had announced its stop did not crash.
+  if (reason === undefined || state === 'LEAVING') return tombstone;
   return tombstone.with({
     versions: new Map([[LAST_HEARTBEAT, BigInt(Math.max(0, heartbeatUnixS))]]),
   });
 }
 
-/** The last heartbeat of a crashed instance, from its {@link droppedTombstone}. Undefined for any other tombstone. */
+/** The last heartbeat of an instance that was removed because it had gone silent. Undefined for any other tombstone. */
 export function crashedUnixSOf(tombstone: InstanceDesc): number | undefined {
   const unixS = tombstone.versions.get(LAST_HEARTBEAT);
   return unixS === undefined ? undefined : Number(unixS);

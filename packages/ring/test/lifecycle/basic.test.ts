@@ -1,3 +1,4 @@
+import { inMemoryKv } from '@ml/kv';
 import { memoryMetrics } from '@ml/metrics';
 import { describe, expect, test } from 'vitest';
 import {
@@ -8,7 +9,9 @@ import {
   type Lifecycler,
   memoryTokensStore,
 } from '../../src/lifecycle/index.ts';
-import { InstanceDesc, type InstanceInit, Tokens } from '../../src/model/index.ts';
+import { ringCodec } from '../../src/model/codec.ts';
+import { crashedUnixSOf } from '../../src/model/dropped.ts';
+import { InstanceDesc, type InstanceInit, RingDesc, Tokens } from '../../src/model/index.ts';
 import { basic, key, list, startUnixS, type World, world } from '../support/lifecyclers.ts';
 
 const known: InstanceInit = {
@@ -185,9 +188,19 @@ describe('updates', () => {
     await start(at, {}, { autoForget });
     await at.runtime.runFor(15_500);
     expect(at.entry('gone')?.state).toBe('LEFT');
+    expect(crashedUnixSOf(at.entry('gone'))).toBe(startUnixS - 586);
     expect(at.entry('late')?.state).toBe('ACTIVE');
     expect(at.entry('ahead')?.state).toBe('ACTIVE');
     expect(at.entry()?.state).toBe('ACTIVE');
+  });
+
+  test('the auto-forget leaves no tombstone in a store that does not merge', async () => {
+    const at = world();
+    const client = inMemoryKv(ringCodec);
+    await client.cas(key, () => RingDesc.of([InstanceDesc.of({ id: 'gone', heartbeatUnixS: 1 })]));
+    await start(at, {}, { client, autoForget: { forget: (ring) => ring.delete('gone') } });
+    await at.runtime.runFor(60_000);
+    expect((await client.get(key)).instances.map(({ id }) => id)).toEqual(['a']);
   });
 });
 
