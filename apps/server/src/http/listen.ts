@@ -17,6 +17,12 @@ class ListenError extends MlError<'ML_SERVER_LISTEN'> {
   }
 }
 
+/** The unprivileged ports that the Fetch standard blocks. Neither a browser nor a command could reach pages there. */
+const BLOCKED_PORTS: ReadonlySet<number> = new Set([
+  1719, 1720, 1723, 2049, 3659, 4045, 4190, 5060, 5061, 6000, 6566, 6665, 6666, 6667, 6668, 6669,
+  6679, 6697, 10_080,
+]);
+
 /** Where the pages are served. */
 export interface ListenOptions {
   /** Empty: all addresses, with IPv6 if the machine has it. */
@@ -25,13 +31,15 @@ export interface ListenOptions {
   readonly port: number;
   /** The flag that says where, for errors. */
   readonly flag: string;
-  /** How many ports after `port` are tried when it is in use. Default 0. */
+  /** How many ports after `port` are tried when it is in use, or when browsers block it. Default 0. */
   readonly moreTries?: number;
 }
 
 /** Starts to listen. Resolves to the port. @throws {ListenError} */
 export async function listen(app: FastifyInstance, options: ListenOptions): Promise<number> {
   const { host, port, flag, moreTries = 0 } = options;
+  if (moreTries > 0 && BLOCKED_PORTS.has(port))
+    return await listen(app, { ...options, port: port + 1 });
   try {
     await listenOn(app, host, port);
   } catch (cause) {
@@ -48,13 +56,13 @@ export async function listen(app: FastifyInstance, options: ListenOptions): Prom
 }
 
 /**
- * The first free port from `port` on; 0 if the first `tries` ones are all in use, or if `port` is 0. Another process may
+ * The first free port from `port` on that browsers do not block; 0 if the first `tries` ones are all in use, or if `port` is 0. Another process may
  * take it before it is used.
  */
 export async function freePortFrom(host: string, port: number, tries: number): Promise<number> {
   const last = Math.min(65_535, port + tries - 1);
   for (let wanted = port; wanted > 0 && wanted <= last; wanted++) {
-    if (await isFree(host, wanted)) return wanted;
+    if (!BLOCKED_PORTS.has(wanted) && (await isFree(host, wanted))) return wanted;
   }
   return 0;
 }

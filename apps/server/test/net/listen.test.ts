@@ -1,7 +1,8 @@
 import { once } from 'node:events';
 import { createServer } from 'node:net';
-import { expect, test } from 'vitest';
-import { freePortFrom } from '../../src/http/listen.ts';
+import Fastify from 'fastify';
+import { expect, onTestFinished, test } from 'vitest';
+import { freePortFrom, listen } from '../../src/http/listen.ts';
 
 const HOST = '127.0.0.1';
 
@@ -25,4 +26,12 @@ test('a free port is one that nobody listens on', async () => {
 
 test('port 0 stays 0', async () => {
   expect(await freePortFrom(HOST, 0, 100)).toBe(0);
+});
+
+test('a port that may move skips those that browsers and fetch() refuse', async () => {
+  expect(await freePortFrom(HOST, 6665, 100)).toBeGreaterThan(6669);
+  const app = Fastify().get('/', () => 'page');
+  onTestFinished(() => app.close());
+  const port = await listen(app, { host: HOST, port: 4045, flag: '-port', moreTries: 100 });
+  expect(await (await fetch(`http://${HOST}:${port}/`)).text()).toBe('page');
 });
