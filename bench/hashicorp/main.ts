@@ -51,7 +51,7 @@ async function rowsOf(members: number): Promise<readonly Row[]> {
     row('a crash known to all, p50', 'ms', 1.1, (side) => side.detectionMs),
     {
       ...row('new metadata known to all, p50', 'ms', 1.1, (side) => side.disseminationMs),
-      limit: 'gossip',
+      limit: 'beside-go',
     },
     row('bytes, idle', 'B/s per member', 1.1, (side) => [side.idle.bytes]),
     row('bytes, with updates', 'B/s per member', 1.1, (side) => [side.busy.bytes]),

@@ -1,12 +1,5 @@
 /** A section of the manual's page on performance limits. */
-export type StatedLimit =
-  | 'writes'
-  | 'starts'
-  | 'idle-cost'
-  | 'queues'
-  | 'cpu-limits'
-  | 'gossip'
-  | 'codecs';
+export type StatedLimit = 'writes' | 'starts' | 'idle-cost' | 'queues' | 'cpu-limits' | 'beside-go';
 
 /** The last cell of a row. A miss stays a miss, but names the limit that users are told of. */
 export function verdict(isHeld: boolean, limit?: StatedLimit): string {

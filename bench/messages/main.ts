@@ -12,7 +12,7 @@ const claims = ['ping', 'alive', 'states100'].flatMap((message) =>
       bench: `message.${direction}.${message}`,
       params: {},
       atLeast: 2,
-      limit: message === 'states100' ? 'codecs' : undefined,
+      limit: message === 'states100' ? 'beside-go' : undefined,
     }),
   ),
 );

@@ -113,7 +113,7 @@ function figuresOf(name: string, { window, usageOf }: Measurement): readonly Fig
     value: ratio(side, earlier),
     atMost: 1.1,
   });
-  const parity = { atMost: 1, limit: 'gossip' } as const;
+  const parity = { atMost: 1, limit: 'beside-go' } as const;
   const observer = '`ml-server` observer';
   return [
     { ...toDskit('`joinKv`', 'joinKv'), ...parity },

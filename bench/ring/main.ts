@@ -24,7 +24,7 @@ function floors(
   return sized([ofSmall, ofLarge], [ofSmall]);
 }
 
-const withCodecLimit = (claim: Claim): Claim => ({ limit: 'codecs', ...claim });
+const withCodecLimit = (claim: Claim): Claim => ({ limit: 'beside-go', ...claim });
 
 const claims: readonly Claim[] = [
   ...floors('ring.get', [10, 8]),

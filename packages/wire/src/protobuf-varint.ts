@@ -29,11 +29,17 @@ export function readVarint64(reader: Reader): Long {
   return { low, high, unsigned: true };
 }
 
-/** A uint32 as encoders write it is read faster than by {@link readVarint64}. Of a larger number, the lower 32 bits count. */
-export function readUint32(reader: Reader): number {
-  const start = reader.pos;
-  const value = reader.uint32();
-  if (reader.pos - start <= 5 && reader.pos <= reader.len) return value;
-  reader.pos = start;
-  return readVarint64(reader).low >>> 0;
+/**
+ * Reads varints into `into` from the index `first`, until the reader is at `end` or `into` is full. Returns the next free index.
+ * Of a larger number, the lower 32 bits count.
+ */
+export function readUint32s(reader: Reader, end: number, into: Uint32Array, first: number): number {
+  let at = first;
+  for (let start = reader.pos; start < end && at < into.length; start = reader.pos, at++) {
+    into[at] = reader.uint32();
+    if (reader.pos - start <= 5) continue;
+    reader.pos = start;
+    into[at] = readVarint64(reader).low;
+  }
+  return at;
 }
