@@ -6,6 +6,7 @@ import protobuf, { type Field, type Type } from 'protobufjs';
 import { isObject, messageTypeOf } from './message-fields.ts';
 
 const LENGTH_DELIMITED = 2;
+const GROUP_START = 3;
 const MAP_KEY = 1;
 const MAP_VALUE = 2;
 
@@ -46,6 +47,9 @@ export function withUnknowns(encoded: Encoded): Uint8Array {
     if (nested?.key !== undefined) {
       const { key } = nested;
       writer.message(number, () => writer.raw(key).bytes(MAP_VALUE, withUnknowns(nested), true));
+    } else if (nested !== undefined && wireTypeOf(raw) === GROUP_START) {
+      const tagBytes = valueIn(raw).pos;
+      writer.raw(raw.subarray(0, tagBytes)).raw(withUnknowns(nested)).raw(raw.subarray(-tagBytes));
     } else if (nested !== undefined) writer.bytes(number, withUnknowns(nested), true);
     // Copies only known fields. A second copy of protobufjs 8 has already written the unknown fields, which are
     // appended below.
@@ -77,9 +81,8 @@ function nestedIn(
   index: number,
 ): EncodedField['nested'] {
   const type = messageTypeOf(field);
-  const isMessage = type !== undefined && ((raw[0] ?? 0) & 7) === LENGTH_DELIMITED;
-  if (!isMessage || !isObject(held)) return undefined;
-  const bytes = valueIn(raw).bytes();
+  const bytes = type && messageIn(raw);
+  if (type === undefined || bytes === undefined || !isObject(held)) return undefined;
   if (!('keyType' in field)) {
     const message: unknown = Array.isArray(held) ? held[index] : held;
     return isObject(message) ? { type, message, bytes } : undefined;
@@ -102,6 +105,17 @@ function keyText(raw: Uint8Array, keyType: string): string {
 /** A reader that is positioned after the field's tag. */
 function valueIn(raw: Uint8Array): protobuf.Reader {
   return protobuf.Reader.create(raw).skip();
+}
+
+/** The message in a field either follows its length, or lies between the two equally long tags of a group. */
+function messageIn(raw: Uint8Array): Uint8Array | undefined {
+  const reader = valueIn(raw);
+  if (wireTypeOf(raw) === GROUP_START) return raw.subarray(reader.pos, -reader.pos);
+  return wireTypeOf(raw) === LENGTH_DELIMITED ? reader.bytes() : undefined;
+}
+
+function wireTypeOf(raw: Uint8Array): number {
+  return (raw[0] ?? 0) & 7;
 }
 
 function* split(bytes: Uint8Array): Generator<[number: number, raw: Uint8Array]> {
