@@ -1,5 +1,5 @@
-import { errorMessage } from '@ml/runtime';
-import { decodeKeyValuePair } from './key-value-pair.ts';
+import { WireError } from '@ml/wire';
+import { decodeKeyValuePair, type KeyValuePair } from './key-value-pair.ts';
 
 const LENGTH_BYTES = 4;
 /** The most pairs that are read from a full state. The limit is needed because 64 MiB can hold millions of empty pairs. */
@@ -27,6 +27,12 @@ export interface SplitState {
   readonly problem: string | undefined;
 }
 
+/** A pair with its encoding. */
+export interface DecodedPair {
+  readonly pair: KeyValuePair;
+  readonly bytes: Uint8Array;
+}
+
 /** Splits a full state into its encoded pairs. Never throws. */
 export function splitPairs(state: Uint8Array): SplitState {
   const view = new DataView(state.buffer, state.byteOffset, state.byteLength);
@@ -52,12 +58,19 @@ export function splitPairs(state: Uint8Array): SplitState {
   return { pairs, problem: undefined };
 }
 
-/** Why a part of the state cannot be decoded, or undefined if each pair can. The values in the pairs are not looked at. */
-export function damageOf({ pairs, problem }: SplitState): string | undefined {
-  try {
-    for (const pair of pairs) decodeKeyValuePair(pair);
-    return problem;
-  } catch (error) {
-    return errorMessage(error);
-  }
+/**
+ * Decodes the pairs of a state, but not their values. Leaves out a pair whose key or codec id is not UTF-8: a Go member
+ * can hold one, and no call of this store can name it. K-7
+ * @throws {WireError} if the state or one of its pairs is malformed
+ */
+export function decodePairs({ pairs, problem }: SplitState): readonly DecodedPair[] {
+  if (problem !== undefined) throw new WireError('bad_protobuf', problem);
+  return pairs.flatMap((bytes) => {
+    try {
+      return { bytes, pair: decodeKeyValuePair(bytes) };
+    } catch (error) {
+      if (error instanceof WireError && error.reason === 'bad_utf8') return [];
+      throw error;
+    }
+  });
 }

@@ -1,11 +1,11 @@
 import type { Member, Memberlist } from '@ml/gossip';
 import { type JoinFailure, JoinSchedule, Seeds } from '@ml/gossip/internal';
-import { sleep } from '@ml/runtime';
+import { errorMessage, sleep } from '@ml/runtime';
 import type { LimitedLog } from '@ml/runtime/internal';
 import type { Address } from '@ml/transport';
 import { formatAddress } from '@ml/transport/internal';
 import { JoinWait } from '../client/join-wait.ts';
-import { damageOf, type SplitState } from '../codecs/full-state.ts';
+import { decodePairs, type SplitState } from '../codecs/full-state.ts';
 import { OutdatedMemberError } from '../errors.ts';
 import { isOutdated } from '../sync/protocol.ts';
 import type { KvDelegate } from './delegate.ts';
@@ -173,14 +173,14 @@ export class Joining implements Disposable {
     if (this.#waitingFor === undefined) return;
     this.valuesCopy?.onState(from);
     if (this.#hasWholeState) return;
-    const damage = damageOf(state);
-    if (damage !== undefined) {
-      this.#damage = `the state of the member at ${formatAddress(from)} cannot be decoded: ${damage}`;
-      const pull = (): void => void this.#member.pullFrom(from.host).then(() => this.#update());
-      this.#repull ??= this.#options.runtime.timers.every(REPULL_MS, pull);
-    } else if (state.pairs.length > 0) {
+    try {
+      if (decodePairs(state).length === 0) return;
       [this.#hasWholeState, this.#damage] = [true, undefined];
       this.#repull?.[Symbol.dispose]();
+    } catch (error) {
+      this.#damage = `the state of the member at ${formatAddress(from)} cannot be decoded: ${errorMessage(error)}`;
+      const pull = (): void => void this.#member.pullFrom(from.host).then(() => this.#update());
+      this.#repull ??= this.#options.runtime.timers.every(REPULL_MS, pull);
     }
   }
 

@@ -1,8 +1,8 @@
 import type { Member, Memberlist } from '@ml/gossip';
 import type { Random, Runtime } from '@ml/runtime';
 import { Deferred, onAbort, timeoutSignal } from '@ml/runtime/internal';
-import { splitPairs } from '../codecs/full-state.ts';
-import { decodeKeyValuePair, type KeyValuePair } from '../codecs/key-value-pair.ts';
+import { type DecodedPair, decodePairs, splitPairs } from '../codecs/full-state.ts';
+import type { KeyValuePair } from '../codecs/key-value-pair.ts';
 
 /** After this long without an answer, the next member is asked too. */
 const HEDGE_MS = 200;
@@ -14,10 +14,7 @@ const MAX_STATES = 5;
 const RANK = { enough: 0, unasked: 1, partial: 2, nothing: 3 } as const;
 
 /** The wanted pairs of one member's full state, by key. */
-export type PulledState = ReadonlyMap<
-  string,
-  { readonly pair: KeyValuePair; readonly bytes: Uint8Array }
->;
+export type PulledState = ReadonlyMap<string, DecodedPair>;
 
 export interface Pull {
   readonly limitMs: number;
@@ -102,12 +99,6 @@ export class StatePuller {
 
 /** @throws if the state is malformed: a key that is missing from such a state may still exist */
 function parse(state: Uint8Array, isWanted: Pull['isWanted']): PulledState {
-  const { pairs, problem } = splitPairs(state);
-  if (problem !== undefined) throw new RangeError(problem);
-  return new Map(
-    pairs
-      .map((bytes) => ({ bytes, pair: decodeKeyValuePair(bytes) }))
-      .filter(({ pair }) => isWanted(pair))
-      .map((one) => [one.pair.key, one]),
-  );
+  const wanted = decodePairs(splitPairs(state)).filter(({ pair }) => isWanted(pair));
+  return new Map(wanted.map((one) => [one.pair.key, one]));
 }

@@ -2,9 +2,7 @@ import type { Member, Memberlist } from '@ml/gossip';
 import type { Runtime } from '@ml/runtime';
 import type { Address } from '@ml/transport';
 import { formatAddress } from '@ml/transport/internal';
-import { WireError } from '@ml/wire';
-import { damageOf, splitPairs } from '../codecs/full-state.ts';
-import { decodeKeyValuePair } from '../codecs/key-value-pair.ts';
+import { decodePairs, splitPairs } from '../codecs/full-state.ts';
 import { holdsValues } from '../sync/protocol.ts';
 import { isPrivateCodec } from './private-codecs.ts';
 
@@ -95,11 +93,8 @@ export class ValuesCopy implements Disposable {
     this.#askedAt.set(name, this.#runtime.clock.now());
     this.#inFlight.add(name);
     try {
-      const state = splitPairs(await memberlist.pullState(holder));
-      const damage = damageOf(state);
-      if (damage !== undefined) throw new WireError('bad_protobuf', damage);
-      if (state.pairs.some((bytes) => isPrivateCodec(decodeKeyValuePair(bytes).codec)))
-        this.#copies += 1;
+      const pairs = decodePairs(splitPairs(await memberlist.pullState(holder)));
+      if (pairs.some(({ pair }) => isPrivateCodec(pair.codec))) this.#copies += 1;
       this.#answered.add(name);
     } catch (err) {
       this.#runtime.log.debug({ member: name, err }, 'the values of a member could not be pulled');

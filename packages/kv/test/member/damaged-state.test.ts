@@ -4,10 +4,10 @@ import { KvDelegate } from '../../src/member/delegate.ts';
 import { fromHex } from '../support/bytes.ts';
 import { PORT, put, seen, TestCluster } from '../support/cluster.ts';
 
-test.each([
-  ['is cut off', (state) => state.subarray(0, -1)],
-  ['has a pair that is no protobuf', () => joinPairs([fromHex('ffffffff')])],
-])('a state that %s is no join, and a whole one ends the wait', async (_, damage) => {
+const cutOff = (state) => state.subarray(0, -1);
+
+/** Starts a newcomer whose seed has a value. Until `mend()`, each state passes through `damage`. */
+async function joinWith(damage) {
   const cluster = new TestCluster();
   onTestFinished(() => cluster.close());
   const [seed] = await cluster.startMany(1);
@@ -20,12 +20,37 @@ test.each([
   ) {
     mergeRemoteState.call(this, damage(state), ...more);
   });
+  const mend = () => damaging.mockRestore();
+  onTestFinished(mend);
   const newcomer = await cluster.start({ config: { join: [`${seed.ip}:${PORT}`] } });
-  await cluster.runtime.runFor(10_000);
+  await cluster.runtime.runFor(11_000);
+  return { cluster, seed, newcomer, mend };
+}
+
+test.each([
+  ['is cut off', cutOff],
+  ['has a pair that is no protobuf', () => joinPairs([fromHex('ffffffff')])],
+])('a state that %s is no join, and a whole one ends the wait', async (_, damage) => {
+  const { cluster, newcomer, mend } = await joinWith(damage);
   expect(newcomer.kv.waitingFor).toMatch(/the member at 10.0.0.1:\d+ cannot be decoded/);
 
-  damaging.mockRestore();
+  mend();
   await cluster.runtime.runFor(6000);
+  expect(newcomer.kv.waitingFor).toBeUndefined();
+  expect(seen(newcomer, 'key', 'a')).toBe(1);
+});
+
+test('a whole state ends the wait also if the newcomer has not asked for it', async () => {
+  const { cluster, seed, newcomer, mend } = await joinWith(cutOff);
+  mend();
+  await cluster.settle(seed.kv.memberlist.join([`${newcomer.ip}:${PORT}`]));
+  await cluster.runtime.runFor(100);
+  expect(newcomer.kv.waitingFor).toBeUndefined();
+});
+
+test('a key of a Go member that is not UTF-8 keeps no newcomer waiting', async () => {
+  const notUtf8 = joinPairs([fromHex('0a02c328')]);
+  const { newcomer } = await joinWith((state) => Uint8Array.of(...notUtf8, ...state));
   expect(newcomer.kv.waitingFor).toBeUndefined();
   expect(seen(newcomer, 'key', 'a')).toBe(1);
 });
