@@ -91,6 +91,10 @@ const FLAG_SOURCES = ALL_FILES.filter((path) =>
   .map(read)
   .join('\n');
 
+/** A path from the repository's root, to a folder or to a file of any type. */
+const FROM_ROOT =
+  /(?:^| )((?:\.ci|apps|bench|deploy|docs|examples|interop|packages|tools)\/[\w./-]+)(?= |$)/g;
+
 /** The files, scripts and flags in inline code that do not exist. An example on the `page` may declare a flag. */
 function missingIn(code: string, page = ''): readonly string[] {
   const all = (pattern: RegExp) => Array.from(code.matchAll(pattern), ([, name = '']) => name);
@@ -100,10 +104,12 @@ function missingIn(code: string, page = ''): readonly string[] {
         `/${file}`.endsWith(`/${path}`) || `/${file.replace('/src/', '/')}`.endsWith(`/${path}`),
     );
   const ownFlags = /^(npx )?ml-(sim|server) /.test(code) ? all(/ (--[a-z][\w-]*)/g) : [];
+  const paths = new Set([
+    ...all(FROM_ROOT),
+    ...all(/(?:^| )([.\w][\w.-]*(?:\/[\w.-]+)+\.(?:tsx?|sh|md|go|proto))(?= |$)/g),
+  ]);
   return [
-    ...all(/(?:^| )([.\w][\w.-]*(?:\/[\w.-]+)+\.(?:tsx?|sh|md|go|proto))(?= |$)/g).filter(
-      (path) => !isFile(path),
-    ),
+    ...[...paths].filter((path) => !existsSync(join(ROOT, path)) && !isFile(path)),
     ...all(/\b(?:pnpm(?: run)?|npm run) ([a-z][\w:-]*)/g).filter((name) => !SCRIPTS.has(name)),
     ...[...all(/(?:^| )-([a-z][\w-]*(?:\.[\w-]+)+)(?=[= ]|$)/g), ...ownFlags].filter(
       (flag) =>
@@ -133,6 +139,9 @@ test('each link to a file finds it', () => {
 
 test.for([
   'packages/kv/src/config.ts',
+  'packages/kv/src/tea',
+  'deploy/tea.yaml',
+  '.ci/tea',
   'pnpm test:tea',
   'npm run tea',
   '-memberlist.gossip-tea=1',
