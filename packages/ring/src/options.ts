@@ -11,7 +11,7 @@ export const KEY_OPTIONS = {
   signal: true,
 } as const;
 
-/** The further options of lifecyclers. */
+/** The options that lifecyclers take in addition to {@link KEY_OPTIONS}. */
 export const INSTANCE_OPTIONS: Readonly<
   Record<
     'identity' | 'config' | 'tokenGenerator' | 'tokensStore' | 'flush' | 'flushTimeoutMs',

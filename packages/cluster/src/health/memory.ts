@@ -21,7 +21,7 @@ export function memoryReporter(context: FeatureContext): Feature {
   metrics
     .gauge({
       name: 'ml_cluster_memory_max_bytes',
-      help: 'The option memory.maxBytes. Writes are refused when "kept" reaches 90 % of it, or the heap is nearly full.',
+      help: 'The option memory.maxBytes. Writes are refused when maps, tombstones and sharded maps together take 90 % of this limit, or when the heap is nearly full.',
       aggregator: 'min',
     })
     .set(memory.settings.maxBytes);

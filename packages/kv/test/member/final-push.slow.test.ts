@@ -122,7 +122,7 @@ test.each([1, 2, 3, 4])('peers that hang do not use up its time (seed %i)', asyn
 test.each([
   { lateWrites: 1, outcome: 'handed over' },
   { lateWrites: Number.POSITIVE_INFINITY, outcome: 'still being written' },
-])('$lateWrites writes during the handover are $outcome', async ({ lateWrites, outcome }) => {
+])('$lateWrites writes during the final push are $outcome', async ({ lateWrites, outcome }) => {
   c = new TestCluster();
   const [peer, writer] = await c.startMany(2, { config });
   await put(c, writer, 'k', 'a', 0);
