@@ -1,3 +1,4 @@
+import { sleep } from '@ml/runtime';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { LwwMap } from '../../src/index.ts';
 import { VALUES_KEY, valuesCodec } from '../../src/values/codec.ts';
@@ -32,6 +33,17 @@ test('values are saved within a second, and at once when the member closes', asy
   await cluster.settle(kv.close());
   expect(await (await start(file)).kv.values().list()).toHaveLength(2);
   expect(logged('are lost')).toEqual([]);
+});
+
+test('a member that closes during the first save of a new file waits for that save', async () => {
+  const file = memoryFile();
+  const { write } = file;
+  file.write = (text) => sleep(cluster.runtime, 3000).then(() => write(text));
+  const { kv } = await start(file);
+  await kv.values().set('first', 1);
+  await cluster.runtime.runFor(500);
+  await cluster.settle(kv.close());
+  expect(file.text).toContain('first');
 });
 
 test.each([SAVED, `\ufeff${SAVED.replaceAll('\n', '\r\n')}`])(
