@@ -97,7 +97,7 @@ class FinalPush {
   constructor(parts: FinalPushParts, entries: Snapshot) {
     const { store, memberlist, runtime } = parts;
     this.#parts = parts;
-    this.#unconfirmed = new Unconfirmed(entries, store.codecs);
+    this.#unconfirmed = new Unconfirmed(entries, store);
     const rank = ({ state }: Member): number => Number(state !== 'alive');
     this.#members = runtime.random
       .shuffle(others(memberlist))

@@ -141,3 +141,21 @@ test("values.delete() refuses a counter's key, and a durable add() a member with
   );
   expect(await kv.counter('quota').value()).toBe(1);
 });
+
+test.each([false, true])(
+  'a leave succeeds although a peer has just deleted a counter (used again: %s)',
+  async (isUsedAgain) => {
+    const [a, b] = [await start(), await start()];
+    await a.kv.counter('quota').add(5);
+    await run(5000);
+    // The delete's gossip is lost, so the leaving member hears of it only in its final push.
+    const cut = cluster.network.partition([a.ip], [b.ip]);
+    await a.kv.counter('quota').delete();
+    if (isUsedAgain) await a.kv.counter('quota').add(1);
+    await run(2000);
+    cut[Symbol.dispose]();
+    expect(await totals(b)).toEqual([5]);
+    await cluster.settle(b.kv.leave({ strict: true }));
+    expect(await totals(a)).toEqual([Number(isUsedAgain)]);
+  },
+);
