@@ -14,6 +14,8 @@ test('a busy member is one finding with its lag, also when only its peers can sa
     status,
     members,
     brokenLinks: [],
+    schedules: [],
+    shardedMaps: [],
     jobs: [],
     maps: [],
   }));

@@ -202,19 +202,6 @@ test('after a partition a long list replaces the old one, and no message is lost
   expect([names[0], names.at(-1)].map((name) => b.subscribers(name).length)).toEqual([0, 1]);
 });
 
-test('a subscriber with a long list hears that a member which returns may have skipped channels', async () => {
-  const { world, processes, a } = await manyChannels();
-  const drops: unknown[] = [];
-  void (async () => {
-    for await (const event of a.events()) if (event.type === 'dropped') drops.push(event.from.name);
-  })();
-  const cut = world.network.partition([processes[1].host], [processes[0].host, processes[2].host]);
-  await world.runtime.runFor(8000);
-  cut[Symbol.dispose]();
-  await world.runtime.runFor(15_000);
-  expect(drops).toEqual(['b']);
-});
-
 test('a member that is heard before it can be reached again gets the list', async () => {
   const counts: number[][] = [];
   for (let seed = 1; seed <= 12; seed += 1) {

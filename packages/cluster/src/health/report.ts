@@ -19,10 +19,10 @@ export interface MemberReport {
   /** The newest run of each job that this member knows of. */
   readonly jobs: readonly ReportedRun[];
   /** The jobs of `every()` in this process, whether or not they have run. */
-  readonly schedules?: readonly { readonly job: string; readonly intervalMs: number }[];
+  readonly schedules: readonly { readonly job: string; readonly intervalMs: number }[];
   readonly maps: readonly ReportedMap[];
   /** This member's part of each sharded map, rate limit and cache, backups included. */
-  readonly shardedMaps?: readonly ReportedMap[];
+  readonly shardedMaps: readonly ReportedMap[];
   /** How long this member has run, and who has gone meanwhile. Members of 0.11 do not send it. */
   readonly history?: { readonly upMs: number; readonly departures: readonly ReportedDeparture[] };
 }
@@ -108,14 +108,11 @@ export function parseReport(value: unknown): MemberReport {
       durationMs: run.has('durationMs') ? run.number('durationMs') : undefined,
     })),
     maps: report.list('maps').map(mapOf),
-    // Members of 0.10 send neither.
-    ...(report.has('schedules') && {
-      schedules: report.list('schedules').map((schedule) => ({
-        job: schedule.string('job'),
-        intervalMs: schedule.number('intervalMs'),
-      })),
-    }),
-    ...(report.has('shardedMaps') && { shardedMaps: report.list('shardedMaps').map(mapOf) }),
+    schedules: report.list('schedules').map((schedule) => ({
+      job: schedule.string('job'),
+      intervalMs: schedule.number('intervalMs'),
+    })),
+    shardedMaps: report.list('shardedMaps').map(mapOf),
     ...(report.has('history') && { history: historyOf(fieldsOf(report.any('history'))) }),
   };
 }

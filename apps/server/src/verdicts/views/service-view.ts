@@ -217,14 +217,14 @@ function pendingJobsOf(
   runs: readonly ServiceRun[],
 ): ServiceView['pendingJobs'] {
   const pending = new Map(
-    reports.flatMap(({ schedules = [] }) => schedules).map((one) => [one.job, one]),
+    reports.flatMap(({ schedules }) => schedules).map((one) => [one.job, one]),
   );
   for (const { job } of runs) pending.delete(job);
   return [...pending.values()].sort((a, b) => byName(a.job, b.job));
 }
 
 function shardedMapsOf(reports: readonly MemberReport[]): ServiceView['shardedMaps'] {
-  const parts = reports.flatMap(({ shardedMaps = [] }) => shardedMaps);
+  const parts = reports.flatMap(({ shardedMaps }) => shardedMaps);
   return [...groupBy(parts, ({ name }) => name)]
     .map(([name, all]) => ({
       name,
