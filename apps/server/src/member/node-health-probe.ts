@@ -1,5 +1,3 @@
-import { get as httpGet } from 'node:http';
-import { get as httpsGet } from 'node:https';
 import { connect } from 'node:net';
 import { errorCode } from '@ml/runtime/internal';
 import type { HealthCheckConfig } from '../config/health-check-config.ts';
@@ -59,7 +57,11 @@ function connects({ hostname, port }: URL, signal: AbortSignal): Promise<undefin
 
 /** Sends a GET, and discards the body. It does not verify a certificate, which rarely names a pod's IP. */
 function ask(url: URL, signal: AbortSignal): Promise<Answer> {
-  const get = url.protocol === 'https:' ? httpsGet : httpGet;
+  // From Node 22 on, an `import` of node:http would also load undici, which costs 10 MiB.
+  const { get } =
+    url.protocol === 'https:'
+      ? process.getBuiltinModule('node:https')
+      : process.getBuiltinModule('node:http');
   return new Promise((resolve, reject) => {
     get(url, { agent: false, rejectUnauthorized: false, signal }, (answer) => {
       resolve({ status: answer.statusCode ?? 0, location: answer.headers.location });
