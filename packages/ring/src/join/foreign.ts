@@ -172,7 +172,8 @@ export class ForeignRingGuard {
   /** Finds a suspect instance if the store publishes no metadata, as with `joinKv()`. */
   #findWithoutMetadata(suspects: readonly InstanceDesc[]): Finding | undefined {
     const { key, name } = this.#ring;
-    // A ring named `pattern` gets Loki's key by coincidence, so that key alone proves nothing.
+    // A default key can equal a product's by coincidence: a ring named `pattern` gets `collectors/pattern-ring`, which
+    // Loki uses too. With a default key, an instance must therefore also have a product's port or host name.
     const needsSign = key === defaultKeyOf(name);
     const members = this.#members?.members({ all: true }) ?? [];
     const gossipAddrs = new Set(members.map(({ address }) => `${address.host}:${address.port}`));

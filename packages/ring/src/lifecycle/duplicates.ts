@@ -158,8 +158,9 @@ export class DuplicateWatch {
     const isTie = entry.heartbeatUnixS === own.heartbeatUnixS;
     if ((isTie && this.#isStandby) || !this.#count(entry, own)) return false;
     if (!isTie) {
-      // Writes a heartbeat at once, to show the other process that this one runs. A standby that has registered removes
-      // the entry when it stops, unless it has seen such a heartbeat by then.
+      // With a long heartbeat period, a standby overwrites our entry as soon as it starts. Until it sees a heartbeat of
+      // ours, it takes the entry for its own, and would remove it when it stops. So ask for a heartbeat now, both after
+      // the standby's first write and after such a removal.
       const heartbeats = this.#others.get(entry.addr)?.heartbeats;
       const isNews = heartbeats === 1 || entry.state === 'LEFT';
       return this.#registersAtOnce && isNews && own.state === 'ACTIVE';
