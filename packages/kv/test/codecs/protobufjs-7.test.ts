@@ -24,7 +24,11 @@ test.each(['beside version 8', 'alone'])(
       list: [of('first'), {}, of('third')],
       named: { '': of('empty'), 7: of('seven'), a: of('a') },
       numbered: { 0: of('zero'), '-9007199254740993': of('far') },
-      flagged: { true: of('yes') },
+      flagged: { true: of('yes'), false: of('no') },
+    });
+    expect(written.message.flagged).toMatchObject({
+      true: { holder: 'yes' },
+      false: { holder: 'no' },
     });
     const received = older.decode(newer.encode(written));
     const { value } = older.of({ points: 1 }).merge(received, { localCas: false, nowUnixMs: 0 });
