@@ -24,8 +24,8 @@ export const RING_DEFAULTS: RingConfig & LifecyclerConfig = {
 };
 
 /**
- * The defaults of `joinRing()`. They are made for keys that get a new owner within 15 seconds of a crash: a heartbeat
- * every 2 seconds, a timeout of 10, and no trust in clocks that are off by more than 3. R-52
+ * The defaults of `joinRing()`. They give a key a new owner within 15 seconds of a crash: a heartbeat every 2 s, and a
+ * timeout of 10 s. The timestamps of an instance whose clock is off by more than 3 s are not trusted. R-52
  */
 const JOIN_DEFAULTS: RingConfig & LifecyclerConfig = {
   ...RING_DEFAULTS,

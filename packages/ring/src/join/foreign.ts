@@ -94,8 +94,8 @@ export class ForeignRingGuard {
     this.#own = own;
     this.#runtime = runtime;
     this.#members = gossip;
-    // Other members recognise ours by that metadata. A member that does not publish it must not rely on recognising the
-    // others by theirs.
+    // Our programs recognise each other by the metadata of their gossip members. If this member does not publish that
+    // metadata, the others may not either, so its absence says nothing about them.
     this.#gossip = gossip && peerOf(gossip.self, ring.key).isOurs ? gossip : undefined;
   }
 
@@ -117,8 +117,9 @@ export class ForeignRingGuard {
     let clearedVersion: number | undefined;
     for await (const { topologyVersion } of this.#ring.changes()) {
       if (topologyVersion === clearedVersion) continue;
-      // Once the ring is clear, it is checked again only when its topology changes. The exception is an instance that
-      // was accepted only until its next heartbeat.
+      // Once no instance is suspected of belonging to a Grafana product, the ring is checked again only when its
+      // topology changes. But `#find()` accepts some instances only until their next heartbeat. While there is such an
+      // instance, every change is checked.
       const isClear =
         this.#suspects().length === 0 &&
         [...this.#ours.values()].every(({ untilUnixS }) => untilUnixS === Number.POSITIVE_INFINITY);
@@ -139,8 +140,8 @@ export class ForeignRingGuard {
   }
 
   /**
-   * Finds an instance that may belong to a Grafana product. The age of its heartbeat is ignored, because Mimir's
-   * heartbeats may be minutes apart.
+   * Finds an instance that may belong to a Grafana product. An old heartbeat does not rule an instance out, because
+   * Mimir's heartbeats may be minutes apart.
    */
   #find(): Finding | undefined {
     const { key } = this.#ring;

@@ -161,8 +161,9 @@ function decide(
   const expired = instances.filter(
     (one) => (heartbeats.overdueMs(one) ?? 0) >= holdTimeouts * heartbeatTimeoutMs,
   );
-  // Forgets nobody if our clock is ahead. When a partition heals, our tombstones would win the merge against the
-  // heartbeats of live instances.
+  // These instances have been held back for `holdTimeouts`, and are now forgotten anyway, unless our clock is ahead.
+  // They may be alive behind a partition. Their tombstones would carry our clock's time, and so would win the merge
+  // against their heartbeats when the partition heals.
   if (expired.length > 0 && !heartbeats.isOwnClockAhead) {
     return { type: 'forgotten', unixMs: nowUnixMs, dryRun, instances: expired };
   }

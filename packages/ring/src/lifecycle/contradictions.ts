@@ -2,13 +2,16 @@ import type { Logger } from '@ml/runtime';
 import { effectivePeriodMs, HEARTBEAT_RESOLUTION_MS } from './period.ts';
 import type { InstanceIdentity, LifecyclerConfig } from './types.ts';
 
-/** A lifecycler often shares its settings with the ring. */
+/** A lifecycler's settings, plus two settings of the ring. Both kinds are often passed in the same object. */
 interface Settings extends LifecyclerConfig {
   readonly zoneAwarenessEnabled: boolean;
   readonly excludedZones: readonly string[];
 }
 
-/** Warns of settings of an instance that contradict each other. They are not refused, as dskit takes them, and a scenario may test them. */
+/**
+ * Warns of settings of an instance that contradict each other. They are not refused, because dskit accepts them, and a
+ * test scenario may use them on purpose.
+ */
 export function warnOfContradictions(instance: {
   readonly name: string;
   readonly config: Partial<Settings>;

@@ -9,8 +9,9 @@ const QUIET_PERIODS = 1.5;
 /** This many heartbeats prove that another process runs. Fewer may be late messages from before our own restart. */
 const PROOF_HEARTBEATS = 3;
 /**
- * An extra wait before a takeover. The other process does not know of this one until this one writes the entry. Until
- * then it sends its heartbeats in heartbeat vectors, which arrive later than broadcasts.
+ * An extra wait before this process takes over an entry that another process with our id has written. The other process
+ * does not know of this one until this one writes the entry. Until then it sends its heartbeats in heartbeat vectors
+ * (compact batches of heartbeats), which arrive later than broadcasts.
  */
 const VECTOR_MARGIN_MS = 1000;
 /**
@@ -19,8 +20,9 @@ const VECTOR_MARGIN_MS = 1000;
  */
 const MARGIN_AGE_MS = 5000;
 /**
- * With a heartbeat period of this length or more, a standby registers at once instead of waiting for the other
- * process's heartbeat. The instance's keys would otherwise lead to a dead address for too long.
+ * A process that starts and finds its id in the ring at another address normally waits, to see whether that entry still
+ * gets heartbeats. With a heartbeat period of this length or more, it registers at once instead. After a crash, the
+ * instance's keys would otherwise lead to a dead address for too long.
  */
 const LONG_PERIOD_MS = 5000;
 const MAX_DUPLICATES = 64;
@@ -87,8 +89,8 @@ export class DuplicateWatch {
   }
 
   /**
-   * Whether this process may write heartbeats. A standby may once the duplicate has gone. If several standbys are
-   * waiting, the first to write a heartbeat takes over.
+   * Whether this process may write heartbeats. A standby (a process that has given way to another with the same id) may
+   * do so once the other process has gone. If several standbys are waiting, the first to write a heartbeat takes over.
    */
   get mayHeartbeat(): boolean {
     return !this.#isStandby || this.#others.size === 0;
@@ -146,8 +148,9 @@ export class DuplicateWatch {
   }
 
   /**
-   * Looks at an entry that a peer has sent. Timestamps are whole seconds, and the merge keeps its own entry in a tie,
-   * so processes that write in the same seconds would never see each other in the ring.
+   * Looks at an entry with our id as a peer has sent it, whether or not the merge accepts it. Looking at the merged
+   * ring is not enough: timestamps are whole seconds, and in a tie the merge keeps the local entry, so two processes
+   * that write in the same seconds would never see each other there.
    * @returns whether this process must write a heartbeat now, to keep the entry
    */
   receive(entry: InstanceDesc): boolean {
@@ -158,21 +161,22 @@ export class DuplicateWatch {
     const isTie = entry.heartbeatUnixS === own.heartbeatUnixS;
     if ((isTie && this.#isStandby) || !this.#count(entry, own)) return false;
     if (!isTie) {
-      // With a long heartbeat period, a standby overwrites our entry as soon as it starts. Until it sees a heartbeat of
-      // ours, it takes the entry for its own, and would remove it when it stops. So ask for a heartbeat now, both after
-      // the standby's first write and after such a removal.
+      // With a long heartbeat period, a second process with our id overwrites our entry as soon as it starts. Until it
+      // sees a heartbeat of ours, it takes the entry for its own, and would remove it when it stops. So ask for a
+      // heartbeat now, both after that process's first write and after such a removal.
       const heartbeats = this.#others.get(entry.addr)?.heartbeats;
       const isNews = heartbeats === 1 || entry.state === 'LEFT';
       return this.#registersAtOnce && isNews && own.state === 'ACTIVE';
     }
     if (isOlder(own, entry)) return true;
-    // The younger process gives way at once if it has only just claimed the entry: it has no work yet that a false
-    // alarm would interrupt.
+    // This process is the younger of the two. Normally it gives way only after `PROOF_HEARTBEATS` heartbeats of the
+    // other. If it has only just claimed the entry, it gives way at once: it has no work yet that a false alarm would
+    // interrupt.
     if (this.#runtime.clock.now() - this.#claimedAt < this.#quietMs) this.#isStandby = true;
     return false;
   }
 
-  /** @throws {NotReadyError} while this process is a standby */
+  /** @throws {NotReadyError} while this process is a standby, which leaves the entry to another process with our id */
   check(): void {
     if (!this.#isStandby) return;
     const [duplicate] = [...this.#others.values()].sort((a, b) => b.heartbeats - a.heartbeats);

@@ -3,7 +3,10 @@ import { DEFAULT_MAX_INSTANCES } from '../model/codec.ts';
 import { RingDesc } from '../model/desc.ts';
 import type { InstanceDesc } from '../model/instance.ts';
 
-/** This class sees the ring only at heartbeats, so an instance may have written this much later than it was last seen. */
+/**
+ * {@link Resurrections} sees the ring only at our own heartbeats, and so can miss the last heartbeats of an instance
+ * that is then removed. Those are assumed to be at most this many seconds later than the last one that it saw.
+ */
 const UNSEEN_S = 60;
 
 interface Removed {
@@ -32,7 +35,9 @@ export class Resurrections {
     }
     for (const { id, registeredUnixS, heartbeatUnixS } of this.#last.instances) {
       if (ring.has(id)) continue;
-      // The tombstone's time alone would also match a running instance whose clock is behind. Without a tombstone it is 0.
+      // If the entry comes back with a heartbeat up to this time, it is an old copy. The tombstone's time alone would
+      // be too late a limit: it would also cover the new heartbeats of a running instance whose clock is behind.
+      // Without a tombstone, `leftUnixS()` is 0, and nothing is remembered.
       const untilUnixS = Math.min(ring.leftUnixS(id), heartbeatUnixS + UNSEEN_S);
       if (untilUnixS > 0) this.#removed.set(id, { registeredUnixS, untilUnixS });
     }

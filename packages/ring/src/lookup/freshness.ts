@@ -14,14 +14,15 @@ export interface FreshnessOptions {
   /** An instance whose last heartbeat is older is unhealthy. In milliseconds; 0: no heartbeat is too old. */
   readonly heartbeatTimeoutMs: number;
   /**
-   * A heartbeat that is further ahead of our clock counts from when it was first seen, so that an instance with a wrong
-   * clock can still become unhealthy. In milliseconds; default 1 hour. R-38
+   * If a heartbeat's timestamp is more than this ahead of our clock, its age counts from when it was first seen.
+   * Otherwise an instance whose clock is ahead would stay healthy long after a crash. In milliseconds; default 1 hour.
+   * R-38
    */
   readonly maxHeartbeatAheadMs?: number;
   /**
-   * A new heartbeat of a known instance that is further behind our clock counts from when it was first seen, so that an
-   * instance with a wrong clock can be healthy. In milliseconds. Default: no limit, so an old timestamp is always taken
-   * at face value, as in dskit. R-38
+   * If a known instance sends a new heartbeat whose timestamp is more than this behind our clock, its age counts from
+   * when it was first seen. So an instance whose clock is behind can be healthy. In milliseconds. Default: no limit, so
+   * an old timestamp is always taken at face value, as in dskit. R-38
    */
   readonly maxHeartbeatBehindMs?: number;
 }
@@ -35,7 +36,7 @@ interface WithArrivals {
   readonly ignoredStepMs?: () => number;
 }
 
-/** A heartbeat that was too far from our clock. */
+/** A heartbeat whose timestamp was too far from our clock to be trusted. Its age counts from `firstSeenUnixMs` instead. */
 interface SkewedHeartbeat {
   readonly heartbeatUnixS: number;
   readonly firstSeenUnixMs: number;
@@ -74,9 +75,10 @@ export class Freshness {
     const isSkewed = (instance: InstanceDesc): boolean =>
       this.isAhead(instance, nowUnixMs) || this.#isBehind(instance, nowUnixMs, before);
     if (hasSameTimeout && this.#skewed.size === 0 && !changed.some(isSkewed)) return this;
-    // The first heartbeat that we see of an instance can be of any age. It counts as half a timeout old: if it counted
-    // as new, a process that has just started would keep a crashed instance healthy for twice as long as its peers do.
-    // Half the timeout is enough for a running instance to send its next heartbeat.
+    // The age of a heartbeat whose timestamp we do not trust. The first heartbeat that we see of an instance can be of
+    // any age, and counts as half a timeout old. If it counted as new, a process that has just started would keep a
+    // crashed instance healthy for twice as long as its peers do. Half the timeout is enough for a running instance to
+    // send its next heartbeat.
     const ageMs = (id: string): number =>
       arrivals && before.get(id) === undefined
         ? heartbeatTimeoutMs / 2

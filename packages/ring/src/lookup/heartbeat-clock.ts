@@ -1,8 +1,9 @@
 import type { Clock } from '@ml/runtime';
 
 /**
- * Lag up to this fraction of the heartbeat timeout is ignored. The timeout has room for that much, so such lag need not
- * delay the detection of a crash.
+ * The clock is held back only for the part of this process's lag in reading gossip that exceeds this fraction of the
+ * heartbeat timeout. The timeout has room for that much lag, and holding the clock back delays the detection of a
+ * crash.
  */
 const TOLERATED_SHARE = 1 / 4;
 /**

@@ -69,8 +69,8 @@ export function keyHealthOf(view: RingView, flags: Uint8Array): KeyHealth {
 }
 
 /**
- * How many of a key's replicas must be healthy. An extra replica, which is added when an instance's state extends the
- * replica set, raises the quorum too.
+ * How many of a key's replicas must be healthy. If one of them is in a state such as JOINING, a lookup takes an extra
+ * replica. The quorum is then computed from that larger number.
  */
 export function neededOf({ options, strategy }: RingView, replicas: number): number {
   return strategy.required(Math.max(options.replicationFactor, replicas));

@@ -5,7 +5,10 @@ import type { ReplicationSet } from './replication-set.ts';
 
 /** A flag of an instance: the operation accepts its state, and its heartbeat is fresh. */
 export const USABLE = 1;
-/** A flag of an instance: its state adds one more instance to the replicas of its keys. */
+/**
+ * A flag of an instance: because of its state, such as JOINING, the operation takes one extra replica for each key that
+ * this instance holds.
+ */
 export const EXTENDS = 2;
 
 /** Which instances of a ring can serve an operation. Holds until the next heartbeat expires. */

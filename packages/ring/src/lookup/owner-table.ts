@@ -12,8 +12,9 @@ const NOBODY = -1;
 const OFFSET = 2;
 
 /**
- * The result of a lookup that takes all instances as replicas. `refused`: the strategy does not allow the lookup.
- * `readOnly`: all healthy instances are read-only. `writable`: some healthy instance is not read-only.
+ * If a key's own replicas yield no owner, the lookup is expanded to all instances. This is the outcome, which is the
+ * same for all keys. `refused`: the strategy does not allow that, or too few instances are healthy. `readOnly`: all
+ * healthy instances are read-only. `writable`: some healthy instance is not read-only.
  */
 type Expansion = 'refused' | 'readOnly' | 'writable';
 
@@ -116,8 +117,9 @@ export class OwnerTable implements RangeOwners {
     this.#expansion ??= this.#expand();
     if (this.#expansion === 'refused') return NOBODY;
     if (this.#expansion === 'readOnly') {
-      // Looks the key up again without the read-only instances. Contested tokens that those had won then go to the
-      // other instances that claim them.
+      // Looks the key up again in a ring without the read-only instances. That can find an owner although all healthy
+      // token owners are read-only: a token that two instances claim goes to the other one once the read-only one is
+      // gone.
       const heir = this.#writableOwnerOf(key);
       return heir === undefined ? NOBODY : view.desc.positionOf(heir.id);
     }

@@ -18,8 +18,8 @@ export interface RestartSafety {
 /**
  * Finds the instances and zones that can be taken down while each of their keys keeps enough healthy replicas. The
  * replicas of a key that has already lost its quorum are never safe: they hold its last copies.
- * @param extendsWhileLeaving whether a restart passes through a state that extends the replica set. That raises the
- * quorum.
+ * @param extendsWhileLeaving whether a restart passes through a state, such as LEAVING, for which lookups take an extra
+ * replica. The quorum is then computed from the larger number of replicas, and can rise.
  */
 export function restartSafetyOf(
   view: RingView,
@@ -54,9 +54,9 @@ export function restartSafetyOf(
 }
 
 /**
- * Marks an instance as unsafe if its restart would extend a replica set, and the resulting higher quorum could not be
- * met. That can only happen if the extended set contains an unusable instance, so only the ranges before the tokens of
- * unusable instances are walked.
+ * While an instance restarts, lookups take an extra replica for its keys, which can raise their quorum. This marks the
+ * instance as unsafe if that quorum could not be met. That can only happen if one of those replicas is unusable, so
+ * only the ranges before the tokens of unusable instances are walked.
  */
 function excludeByExtension(view: RingView, given: Uint8Array, isSafe: Uint8Array): void {
   const { tokens, owners } = view.topology;

@@ -1,7 +1,10 @@
 import type { Clock } from '@ml/runtime';
 import type { InstanceDesc } from '../model/instance.ts';
 
-/** Heartbeats of one instance that arrive closer together than this come from one backlog. */
+/**
+ * Heartbeats of one instance that arrive closer together than this were held up on the way and delivered together. They
+ * do not show that the instance is still running.
+ */
 const MIN_GAP_MS = 500;
 /**
  * How much two intervals may differ and still count as the same period. Timestamps are whole seconds, so such intervals
@@ -13,8 +16,9 @@ const TOLERATED_SHARE = 1 / 4;
 interface Delay {
   readonly delayMs: number;
   /**
-   * Whether this is the second delayed heartbeat in a row. Such a heartbeat stays fresh for at least half the timeout,
-   * until the next one shows whether the instance's clock has changed.
+   * Whether this is the second heartbeat in a row that seems delayed. The instance may instead be running with a clock
+   * that was set back. So the heartbeat stays fresh for at least half the timeout, until the next one shows which it
+   * is.
    */
   readonly isUnconfirmed: boolean;
 }
@@ -104,8 +108,9 @@ export class SeenHeartbeats {
     const gapMs = at - last.at;
     if (last.delayMs === 0 || gapMs < MIN_GAP_MS || gapMs > timeoutMs)
       return delayMs === 0 ? PUNCTUAL : { delayMs, isUnconfirmed: false };
-    // A second delayed heartbeat in a row has two explanations: the instance is running and its clock has changed, or a
-    // backlog arrives in two parts. The next heartbeat decides.
+    // A second delayed heartbeat in a row has two explanations: the instance is running and its clock was set back, or
+    // old heartbeats were held up and arrive in two batches. So it counts as at most half a timeout late. If a third
+    // heartbeat follows, the instance is taken to be running, and that heartbeat counts as punctual.
     return last.isUnconfirmed
       ? PUNCTUAL
       : { delayMs: Math.min(delayMs, timeoutMs / 2), isUnconfirmed: true };

@@ -14,9 +14,10 @@ export function* ownersFrom({ tokens, owners }: TokenOwners, key: number): Gener
 }
 
 /**
- * The replicas of a key, by position, healthy or not: the first instances whose tokens follow the key. In a zone-aware ring
- * each zone gives one replica, or more if more are wanted than configured. An instance that extends the replica set counts
- * neither as one of the wanted replicas nor as one of its zone. Instances without a zone are not limited. R-32
+ * The replicas of a key, by position, healthy or not: the first instances whose tokens follow the key. In a zone-aware
+ * ring each zone gives one replica, or more if more are wanted than configured. Instances without a zone have no such
+ * limit. An instance with the flag `EXTENDS`, such as a JOINING one, is included but counts towards neither
+ * `replicationFactor` nor its zone's limit, so one more instance is taken. R-32
  */
 export function walkRing(
   view: RingView,

@@ -1,8 +1,9 @@
 import type { InstanceDesc } from './instance.ts';
 
 /**
- * The key in `versions` under which a tombstone keeps the instance's last heartbeat. No component of dskit uses this
- * number, and readers of a ring skip tombstones.
+ * The tombstone of a silent instance records its last heartbeat. An entry has no field for that, so it is kept under
+ * this key in `versions`, the map from component numbers to versions. That disturbs nobody: no component of dskit has
+ * this number, and readers of a ring skip tombstones.
  */
 const LAST_HEARTBEAT = 0x6d6cn;
 
@@ -22,7 +23,7 @@ export function tombstoneOf(
   // Peers refuse a tombstone that is older than the entry. R-17
   const tombstone = instance.tombstone(Math.max(Math.floor(nowUnixMs / 1000), heartbeatUnixS));
   if (reason === 'forgotten') return tombstone.with({ addr: FORGOTTEN_ADDR });
-  // An instance that had announced its stop did not crash.
+  // Only the tombstone of a crashed instance records its last heartbeat. An instance that was LEAVING did not crash.
   if (reason === undefined || state === 'LEAVING') return tombstone;
   return tombstone.with({
     versions: new Map([[LAST_HEARTBEAT, BigInt(Math.max(0, heartbeatUnixS))]]),

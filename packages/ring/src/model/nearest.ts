@@ -2,8 +2,8 @@ import { nearest } from '@ml/runtime/internal';
 import type { RingDesc } from './desc.ts';
 
 /**
- * A request waits for the search, so at most `MAX_CANDIDATES` ids are compared, and no id that is longer than
- * `MAX_LENGTH`.
+ * The search for similar ids delays the error that reports an unknown id. So at most `MAX_CANDIDATES` ids are compared,
+ * and no id that is longer than `MAX_LENGTH`.
  */
 const MAX_CANDIDATES = 2000;
 const MAX_LENGTH = 64;

@@ -3,8 +3,9 @@ import { hashKey } from '../model/key.ts';
 import { TOKEN_SPACE } from '../model/tokens.ts';
 
 /**
- * A key that is assigned to an instance. A key prefers the instance with the smallest distance, and a full instance
- * keeps the keys with the smallest distances.
+ * A key that is assigned to an instance. `distance` is a pseudo-random number that is computed from the hashes of the
+ * two. A key prefers the instance with the smallest distance, and a full instance keeps the keys with the smallest
+ * distances.
  */
 interface Claim {
   readonly key: string;
