@@ -60,8 +60,9 @@ export function kvContradictions(given: Given): readonly string[] {
 }
 
 /**
- * For `joinKv()`. The store itself only warns, since dskit accepts these settings: a server inherits them from a
- * product, and a scenario may test them.
+ * Refuses the settings in `FAULTS`. It is for `joinKv()`. The store itself only warns of them, since dskit accepts
+ * these settings: `ml-server` can inherit them from a Grafana product's configuration, and a simulated scenario may
+ * test them.
  * @throws {KvOptionsError} for a contradiction with which members give wrong answers
  */
 export function refuseContradictions(given: Given): void {

@@ -191,7 +191,11 @@ export class KvDelegate implements Delegate, Disposable {
     }
   }
 
-  /** What an observer leaves out of {@link localState}, as other members have it now. K-65 */
+  /**
+   * An observer leaves the keys that it observes out of {@link localState}, because its copies may be stale. This
+   * fetches those keys from other members, so that they can be sent instead. Undefined if this member is no observer.
+   * K-65
+   */
   proxiedState(isJoin: boolean): Promise<Uint8Array> | undefined {
     return this.#member.observer?.proxiedState(isJoin, (isJoin && this.#opaque?.keys()) || []);
   }
@@ -308,8 +312,9 @@ export class KvDelegate implements Delegate, Disposable {
     }
     if (this.#member.refusal?.drops(pair, from)) return undefined;
     if (pair.codec === OVERFLOW_MARK) {
-      // The sender's store is incomplete. That matters only while this member is joining: a member that has joined gets
-      // the missing values from the members that hold them, or notices by itself that it has no room.
+      // This pair is no value, but a mark that the sender's store has had no room for some values of the codecs that it
+      // names. That matters only while this member is joining and copies that store: a member that has joined gets the
+      // missing values from the members that hold them, or notices by itself that it has no room.
       if (this.#member.joining.waitingFor !== undefined)
         for (const id of codecsInMark(pair)) this.#member.store.noteGap(id);
       return undefined;
@@ -332,12 +337,15 @@ export class KvDelegate implements Delegate, Disposable {
     if (this.#opaque === undefined || pair.codec === '' || store.get(pair.key) !== undefined)
       return;
     if (refusal?.hasMetProgram) return;
-    // With `refusesValues`, a new unknown key is kept only from a full state. Gossip could come from a program whose
-    // member we have not heard of yet, whereas a full state arrives after its list of members.
+    // With `refusesValues`, values of unknown codecs are kept only until this member meets a program (a member that may
+    // have codecs of its own), whose private data they could be. So a new unknown key is kept only from a full state.
+    // Gossip could come from a program that we have not heard of yet, whereas a full state arrives after its list of
+    // members.
     if (refusal && (carrier === 'gossip' || carrier === 'direct') && !this.#opaque.has(pair.key))
       return;
-    // Ignores the pairs of later joins, which can be the sender's own undecoded copies. Two members that rejoin each
-    // other would otherwise keep those copies alive forever.
+    // Keeps nothing from joins other than this member's first. In a join, the sender also passes on the pairs of
+    // unknown codecs that it has kept itself. Two members that rejoin each other would otherwise keep refreshing each
+    // other's copies, which would never expire.
     if (carrier === 'laterJoin') return;
     const isWhole = carrier === 'state' || (carrier === 'join' && !this.#opaque.has(pair.key));
     this.#opaque.add(pair, bytes, isWhole);

@@ -8,7 +8,10 @@ export interface StoreDependent {
   leave(deadline: AbortSignal): Promise<void>;
   /** Called when the store closes. The dependent must stop its timers and tasks. */
   stop(): void;
-  /** Gets the async stack of each caller that awaits the store's leave. {@link leave} must not wait for that caller in turn. */
+  /**
+   * Gets the async stack of each caller that awaits the store's leave. If that caller is one of the dependent's own
+   * tasks, {@link leave} must not wait for it, or each would wait for the other.
+   */
   onAwaited?(stack: string): void;
   /** Gets each value that a peer sends, even if the merge discards it. It must not write to the store synchronously. */
   onReceived?(key: string, value: AnyMergeable): void;

@@ -22,8 +22,8 @@ const FIRST_WAIT_MS = 50;
  */
 const MAX_IDLE_ROUNDS = 4;
 /**
- * The higher limit on such rounds if a peer aborts our streams. A peer does that for a few seconds after a burst has
- * used up the CPU budget that it gives our address. G-57
+ * Replaces `MAX_IDLE_ROUNDS` once a peer has aborted one of our streams. A peer limits the CPU time that it spends on
+ * each address, and aborts streams for a few seconds after a burst of our messages has used that time up. G-57
  */
 const MAX_BUSY_ROUNDS = 10;
 const MAX_WAIT_MS = 2000;
@@ -56,7 +56,8 @@ export async function finalPush(
   using limit = timeoutSignal(parts.runtime, { limitMs, what: WHAT, signal: parts.signal });
   const { store } = parts;
   const skipped = [beaconsCodec.id];
-  // Members of 0.11.0 cannot hold the resets of counters.
+  // Members of 0.11.0 cannot store the record of deleted counters (the resets). If there are no other peers, nobody
+  // could confirm that record, so it is skipped.
   if (!others(parts.memberlist).some(takesShares)) skipped.push(resetsCodec.id);
   const shared = (): Snapshot =>
     store

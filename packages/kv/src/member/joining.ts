@@ -137,7 +137,10 @@ export class Joining implements Disposable {
     return this.#waitingFor;
   }
 
-  /** The one answer to "is this member ready?": what it lacks, or undefined. Unlike {@link waitingFor}, it includes being unreachable. */
+  /**
+   * Why this member is not ready, or undefined if it is. All readiness checks use this. Unlike {@link waitingFor}, it
+   * also reports that no other member can reach this one.
+   */
   get obstacle(): JoinObstacle | undefined {
     const { state } = this.schedule;
     if (state.type === 'unknown')
@@ -146,7 +149,7 @@ export class Joining implements Disposable {
     return { stage: this.#member.lifecycle.hasRun ? 'join' : 'start', reason: this.#waitingFor };
   }
 
-  /** Holds calls while there is a reason, and rejects them once `joinWaitMs` has passed since the start. */
+  /** Makes calls wait while `waitingFor` returns a reason, and reject once `joinWaitMs` has passed since the start. */
   waitWhile(waitingFor: () => string | undefined): JoinWait {
     const { runtime } = this.#options;
     const { lifecycle, log } = this.#member;

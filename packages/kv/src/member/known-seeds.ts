@@ -10,7 +10,10 @@ import { type DigestMessage, decodeDigestMessage, isSyncMessage } from '../sync/
 import { understandsSync } from '../sync/protocol.ts';
 import type { Lifecycle } from './lifecycle.ts';
 
-/** How many seeds may repair the values of one codec. While writes are in flight, every seed differs from the newcomer. */
+/**
+ * With how many seeds a newcomer exchanges the differing keys of one codec (a *repair*). There is a limit because,
+ * while writes are in flight, every seed differs from the newcomer.
+ */
 const MAX_REPAIRS = 2;
 const MAX_UNREAD_KEYS = 1000;
 
@@ -33,7 +36,7 @@ export class KnownSeeds {
   readonly #repairs = new Map<string, number>();
   /**
    * The codecs of the values that this member had before it copied its first full state, for example from a values
-   * file. Gossip has not spread those values.
+   * file. Gossip has not spread those values, so `MAX_REPAIRS` does not apply to these codecs.
    */
   #ownCodecs: ReadonlySet<string> | undefined;
 
@@ -85,7 +88,10 @@ export class KnownSeeds {
     return [...ours.keys()].filter((id) => differs(id) && !exhausted.includes(id));
   }
 
-  /** The codecs that get no more repairs. Neither side computes their digests, which change with every join of a ring. */
+  /**
+   * The codecs that have reached `MAX_REPAIRS`. The request names them, so that neither side spends time on their
+   * digests, which change whenever an instance joins a ring.
+   */
   #exhaustedCodecs(): readonly string[] {
     return [...this.#repairs]
       .filter(([id, repairs]) => repairs >= MAX_REPAIRS && !this.#ownCodecs?.has(id))

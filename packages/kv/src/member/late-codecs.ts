@@ -6,7 +6,10 @@ import type { AnyMergeable } from '../codecs/mergeable.ts';
 import type { CodecRegistry } from '../codecs/registry.ts';
 import { StatePuller } from './state-puller.ts';
 
-/** `joinRing()` registers this codec after the store has joined, so its values are no sign of a wrong configuration. */
+/**
+ * The id of the ring's codec. `joinRing()` registers the codec only after the store has joined. So, unlike other values
+ * of an unknown codec, a ring that arrives before that is no sign of a wrong configuration.
+ */
 export const RING_CODEC_ID = 'ringDesc';
 const PULL_LIMIT_MS = 2000;
 /** The most bytes of rings that are held while their codec is missing: the size of one full state. */

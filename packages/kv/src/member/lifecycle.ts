@@ -34,8 +34,8 @@ export class Lifecycle implements Availability {
   }
 
   /**
-   * Whether a write is still gossiped. That is still the case while this member leaves its rings, because their tasks
-   * and `flush` write too.
+   * Whether a write is still gossiped. That is still the case while this member leaves its rings, because the rings'
+   * tasks and `flush` callbacks may write as they stop.
    */
   get isWritable(): boolean {
     return this.running && !this.#hasLeft;

@@ -183,8 +183,9 @@ export class KvMember implements StorePort {
   }
 
   /**
-   * The client for additions to counters. An addition overwrites nothing, so it need not wait for the join. The
-   * exception is a member with an empty values file, which cannot be saved until the join.
+   * The client for additions to counters. An addition overwrites nothing, so it need not wait for the join. It does
+   * wait if this member has a values file that is still empty: such a file is not written before the join, so the
+   * addition could not be saved.
    */
   #counterWriter(): KvClient<CounterShares> {
     const gate = (): Availability => (this.values.hasNewFile ? this.#joinWait : this.lifecycle);
@@ -392,8 +393,8 @@ export class KvMember implements StorePort {
     const ringsLeft = this.dependents.leave(
       this.#budget?.timeFor('drain') ?? this.#options.leaveTimeoutMs,
     );
-    // Always awaits, even without dependents: a write that was called just before the leave needs one microtask to get
-    // past the wait for the join.
+    // Awaits even without dependents, to let one microtask pass. A write that was called just before the leave is still
+    // suspended at its own `await` of the join, and must run before `endWrites()` would make it reject.
     await (this.dependents.isEmpty ? undefined : ringsLeft);
     if (this.lifecycle.closed.aborted) return this.lifecycle.closedError();
     this.lifecycle.endWrites();

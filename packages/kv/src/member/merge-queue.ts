@@ -61,7 +61,10 @@ export class MergeQueue implements Disposable {
   #waitingBytes = 0;
   /** Number of waiting gossip messages by key. */
   readonly #perKey = new Map<string | undefined, number>();
-  /** Whether the time for merging a full queue in this turn is used up. */
+  /**
+   * Set when `add()` has merged a full queue at once, and has run out of time before it was empty. `add()` then does
+   * not try that again until the next turn of the event loop.
+   */
   #isLate: boolean = false;
   #nextTurn: Disposable | undefined;
   #burstEnd: Disposable | undefined;

@@ -30,8 +30,8 @@ const AUDIT_INTERVAL_MS = 60_000;
 const AUDIT_SOON_MS = 5000;
 const AUDIT_LIMIT_MS = 10_000;
 /**
- * How long an audit waits after it has listed the items, so that an item which this member got first can reach the
- * others.
+ * An audit lists this member's items, and then drops those that other members lack. It waits this long in between, so
+ * that a new item which reached this member first has time to reach the others.
  */
 const SPREAD_MS = 3000;
 const REPEAT_EVERY_MS = 5000;

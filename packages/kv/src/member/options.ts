@@ -215,9 +215,15 @@ export interface MemberlistKvOptions extends Partial<MemberlistKvSettings> {
    * it requests from the first contact on, and each unresponsive address takes 2 seconds. Default false, as in dskit.
    */
   readonly startAfterFirstAnswer?: boolean;
-  /** @internal A member whose seeds are all on its machine can be the first without being among them. Default false. */
+  /**
+   * @internal Lets this member count as the first of its cluster although its own address is not among the seeds,
+   * provided that all seeds are on its machine. Default false.
+   */
   readonly mayBeUnlisted?: boolean;
-  /** @internal A member without seeds that listens beyond loopback waits to be dialled. Default false. */
+  /**
+   * @internal For a member without seeds that listens beyond loopback: it may be the seed of a running cluster, so it
+   * waits for others to contact it instead of counting as the first member at once. Default false.
+   */
   readonly mayBeSeed?: boolean;
   /** @internal Neither holds nor relays plain values, ephemeral values, counters and the values of a program's own codecs. Default false. */
   readonly refusesValues?: boolean;

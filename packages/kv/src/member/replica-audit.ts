@@ -23,7 +23,10 @@ export function liveItems({ value, deleted }: Entry): readonly string[] {
   return deleted ? [] : value.removeTombstones(undefined).value.mergeContent();
 }
 
-/** Finds the items that only an observer's replica still has. No merge removes them, as nobody has a tombstone. K-65 */
+/**
+ * Finds the items that an observer's replica still has although the cluster has dropped them, for example because the
+ * observer missed a tombstone that has since expired. No merge removes them, as nobody has a tombstone. K-65
+ */
 export class ReplicaAudit {
   readonly #store: KvStore;
   readonly #items: LiveItems;

@@ -11,7 +11,10 @@ import { isPrivateCodec } from './private-codecs.ts';
  * has only its defaults or an old values file.
  */
 const ENOUGH_COPIES = 3;
-/** After this time without an answer, a holder no longer delays the others, and a failed pull is repeated. */
+/**
+ * A member with values that has not answered a pull after this time counts as slow, and another one is asked in its
+ * place. A failed pull is also repeated after this time, as long as no copy has arrived.
+ */
 const PATIENCE_MS = 1000;
 const TICK_MS = 100;
 const MAX_NAMED = 3;

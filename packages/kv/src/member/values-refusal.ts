@@ -20,8 +20,9 @@ export class ValuesRefusal {
   }
 
   /**
-   * Whether this member has met a member that may have codecs of its own. An unknown codec can then be a program's, and
-   * not that of a Grafana product. This stays true, because a program's values outlast its member.
+   * Whether this member has met a member that may have codecs of its own. A value of an unknown codec can then be a
+   * program's private data, and not that of a Grafana product, so it must not be kept or passed on. This stays true
+   * after that member has gone, because its values can still be in the cluster.
    */
   get hasMetProgram(): boolean {
     return this.#hasMetProgram;

@@ -9,7 +9,8 @@ import type { SyncPeers } from './peers.ts';
  */
 const REPEAT_MS = 5000;
 /**
- * Larger or more frequent changes are left to broadcasts, because all members share the work of a broadcast, and a
+ * A change is sent straight to each peer only if it has at most `MAX_BYTES`, and fewer than `MAX_RECENT` were sent in
+ * the last `REPEAT_MS`. Other changes are left to broadcasts, because all members share the work of a broadcast, and a
  * newer broadcast replaces an older one in the queue.
  */
 const MAX_BYTES = 16 * 1024;

@@ -22,7 +22,10 @@ export interface RingChange {
   readonly isListable: boolean;
   /** Whether only timestamps have changed. A function, because most routes do not need the comparison. */
   isHeartbeat(): boolean;
-  /** This member's part in the ring's vectors, if it has one. */
+  /**
+   * Undefined if this member gossips no heartbeat vectors for the ring. `hasWriter`: vectors carry heartbeats that this
+   * member writes. `isContested`: see `HeartbeatWriter.isContested`; those heartbeats are then sent directly.
+   */
   readonly vectors: { readonly hasWriter: boolean; readonly isContested: boolean } | undefined;
   /** Whether a program on this member writes to the ring. */
   readonly isWrittenHere: boolean;

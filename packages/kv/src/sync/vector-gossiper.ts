@@ -56,7 +56,10 @@ export class VectorGossiper implements Disposable {
   #fanOut = 1;
   /** Replies since the last round. Late ones count too, so that latency does not raise the fan-out. */
   #answers = 1;
-  /** The last sender that can supply items. Most senders may be observers, or lack the codec. */
+  /**
+   * The member to ask for missing items (whole ring entries): the last sender of a vector that said that it has them.
+   * It is remembered because most senders may be observers, or lack the codec.
+   */
   #supplier: Member | undefined;
   #lacksItems: boolean = false;
   #requestedAt = Number.NEGATIVE_INFINITY;
@@ -147,9 +150,10 @@ export class VectorGossiper implements Disposable {
     }
     this.#timer = this.#context.runtime.timers.after(this.#roundMs, () => this.#round());
     const heartbeats = this.table.arrivedAfter(this.#recentSince);
-    // Even an empty vector is sent if some heartbeat is due, because the answer fetches that heartbeat. Pushing alone
-    // would take twice as long to reach everybody. An empty table counts as due: a standby has written nothing, and
-    // must soon learn whether the other process with its id still runs.
+    // Even an empty vector is sent if some instance's next heartbeat is expected by now, because the peer's answer
+    // fetches that heartbeat. Pushing alone would take twice as long to reach everybody. An empty table counts as due
+    // too. That is the case on a *standby*, a process that waits to take over an instance id: it has written nothing,
+    // and must soon learn whether the other process with that id still runs.
     const isDue = this.table.isEmpty || this.table.hasArrivalBefore(periodAgo + maxDelayMs / 2);
     if (heartbeats.length === 0 && !isDue) return;
     for (const peer of this.#nextPeers()) this.#send(peer, { heartbeats });
@@ -170,7 +174,8 @@ export class VectorGossiper implements Disposable {
     if (!this.#lacksItems || this.#supplier === undefined) return;
     if (this.#now < this.#requestedAt + REQUEST_INTERVAL_MS) return;
     this.#requestedAt = this.#now;
-    // Ask for a random sample, or items that no member has would fill every request.
+    // Asks for a random sample of the missing items. Otherwise the same items, which perhaps no member has, could fill
+    // every request, and the others would never be asked for.
     const wanted = this.#context.runtime.random.shuffle(missing).slice(0, MAX_WANTED);
     this.#send(this.#supplier, { wanted });
   }

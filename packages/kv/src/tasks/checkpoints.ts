@@ -11,7 +11,10 @@ export function checkpointVersion(store: KvStore, key: string): number {
   return (valuesIn(store).get(key)?.updatedUnixMs ?? -1) + 1;
 }
 
-/** The value or tombstone that the asker lacks, as an encoded pair. */
+/**
+ * This member's checkpoint (a value or a tombstone) as an encoded pair, if it is newer than the one that the asking
+ * member has. Otherwise undefined.
+ */
 export function newerCheckpoint(store: KvStore, question: Question): Uint8Array | undefined {
   const key = question.checkpointKey;
   const [entry, item] = [store.get(VALUES_KEY), valuesIn(store).get(key)];
@@ -19,7 +22,10 @@ export function newerCheckpoint(store: KvStore, question: Question): Uint8Array 
   return store.encode(VALUES_KEY, entry, new LwwMap(new Map([[key, item]])));
 }
 
-/** The keys that were deleted under one prefix, and still have a checkpoint under the other. */
+/**
+ * The task keys that have a tombstone under `keyPrefix`, but still have a checkpoint under `checkpointPrefix`. They are
+ * returned without a prefix.
+ */
 export function orphanedCheckpoints(
   store: KvStore,
   keyPrefix: string,

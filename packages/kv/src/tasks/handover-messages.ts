@@ -29,8 +29,9 @@ export interface Question {
   /** The timestamp of the asker's checkpoint plus 1, or 0 if it has none. */
   readonly checkpointVersion: number;
   /**
-   * If positive, the asker wants no consent. The asker has been paused, and asks whether the receiver has started the
-   * key's task within the last `pausedMs` milliseconds.
+   * If positive, this is a different kind of question, which does not ask for permission to start the task. The asker's
+   * process has been paused, and asks whether the receiver has started the key's task within the last `pausedMs`
+   * milliseconds.
    */
   readonly pausedMs?: number;
 }
@@ -40,7 +41,7 @@ export interface Answer {
   readonly isHeld: boolean;
   /** An encoded pair with the checkpoint; empty unless the asker's is older. */
   readonly checkpoint: Uint8Array;
-  /** The answer to {@link Question.pausedMs}. */
+  /** Whether the answering member has started the key's task during the asker's pause. See {@link Question.pausedMs}. */
   readonly hasStoodIn: boolean;
 }
 

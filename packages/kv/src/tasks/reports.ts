@@ -30,7 +30,10 @@ export class TaskReports implements Disposable {
   readonly #parts: Pick<SyncParts, 'memberlist'>;
   readonly #sender: TaskSender;
   readonly #sources = new Set<Source>();
-  /** The pages of each listing, by ticket. They show one instant, so no task is missed or listed twice. */
+  /**
+   * The pages of each listing that another member is fetching, by ticket. All pages are made at the first request, so
+   * no task is missed or listed twice if the tasks change between requests.
+   */
   readonly #snapshots = new BoundedMap<number, readonly TaskReport[]>(MAX_SNAPSHOTS);
   /** By ticket and page. */
   readonly #requests = new Map<string, (answer: ReportMessage | undefined) => void>();
