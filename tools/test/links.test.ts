@@ -91,6 +91,9 @@ const FLAG_SOURCES = ALL_FILES.filter((path) =>
   .map(read)
   .join('\n');
 
+/** A fresh clone lacks these paths, until a command of the manual writes them. */
+const GENERATED = new Set(read('.gitignore').split(/\r?\n/));
+
 /** A path from the repository's root, to a folder or to a file of any type. */
 const FROM_ROOT =
   /(?:^| )((?:\.ci|apps|bench|deploy|docs|examples|interop|packages|tools)\/[\w./-]+)(?= |$)/g;
@@ -109,7 +112,9 @@ function missingIn(code: string, page = ''): readonly string[] {
     ...all(/(?:^| )([.\w][\w.-]*(?:\/[\w.-]+)+\.(?:tsx?|sh|md|go|proto))(?= |$)/g),
   ]);
   return [
-    ...[...paths].filter((path) => !existsSync(join(ROOT, path)) && !isFile(path)),
+    ...[...paths].filter(
+      (path) => !existsSync(join(ROOT, path)) && !isFile(path) && !GENERATED.has(path),
+    ),
     ...all(/\b(?:pnpm(?: run)?|npm run) ([a-z][\w:-]*)/g).filter((name) => !SCRIPTS.has(name)),
     ...[...all(/(?:^| )-([a-z][\w-]*(?:\.[\w-]+)+)(?=[= ]|$)/g), ...ownFlags].filter(
       (flag) =>

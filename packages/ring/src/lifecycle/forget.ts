@@ -1,6 +1,6 @@
 import type { KvClient } from '@ml/kv';
 import { UnknownInstanceError } from '../lookup/errors.ts';
-import type { RingDesc } from '../model/desc.ts';
+import { type RingDesc, withDropReason } from '../model/desc.ts';
 import { nearestIds } from '../model/nearest.ts';
 
 /**
@@ -16,6 +16,6 @@ export async function forgetInstance(
     if (ring?.has(id) !== true) {
       throw new UnknownInstanceError(id, ring === undefined ? [] : nearestIds(ring, id));
     }
-    return ring.delete(id).withDropReason('forgotten');
+    return withDropReason(ring.delete(id), 'forgotten');
   });
 }
