@@ -4,8 +4,8 @@ import type { Member } from '../events.ts';
 import type { JoinAnswer, SeedExchanges } from '../joining.ts';
 
 /**
- * A new member exchanges full states with this many seeds. With further seeds, it only compares its data
- * (`joinKnownSeed`).
+ * A new member exchanges full states (all members and all data) with this many seeds. With each further seed, it only
+ * compares its data (`joinKnownSeed`).
  */
 const FULL_STATES = 3;
 /**
@@ -44,7 +44,8 @@ export class FirstJoin {
     // The answer is from another cluster if we know at most half of its members. Two clusters can have some members in
     // common: the new members that are joining both.
     const isOtherCluster = 2 * alive.filter((name) => known.has(name)).length <= alive.length;
-    // Each member of either cluster lacks the members and the data of the other, so each needs a full state.
+    // If an earlier answer came from one cluster and this one from another, the seeds belong to two clusters. Each
+    // member of either lacks the members and the data of the other, so from now on every seed gets a full state.
     this.#isMergingClusters ||= this.#completeAnswers > 0 && isOtherCluster;
     this.#completeAnswers += 1;
     this.#copiedBytes += stateBytes;

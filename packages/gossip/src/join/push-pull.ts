@@ -19,8 +19,9 @@ interface Rejoining {
 }
 
 /**
- * Takes back a member that was partitioned or paused, by push/pull. When both sides must refute their deaths first, it
- * takes a second exchange. Never rejects.
+ * Takes back a member that was partitioned or paused, by push/pull. If each side has declared the other dead, one
+ * exchange is not enough: it only makes each side learn of its own death and refute it. The next exchange carries the
+ * refutations. Never rejects.
  */
 export async function rejoin(
   { name, address }: Peer,

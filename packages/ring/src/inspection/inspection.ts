@@ -106,8 +106,8 @@ export class RingInspection {
   }
 
   /**
-   * The shuffle shard of a tenant, as an inspection whose positions refer to the shard's own instances. Size 0: all
-   * instances that are not read-only.
+   * The shuffle shard of a tenant, as an inspection of its own: its positions are indexes into the shard's instances.
+   * With size 0, the shard has all instances that are not read-only.
    */
   shard(tenant: string, size: number): RingInspection {
     const { operation, shard: last } = this.#shared;

@@ -9,7 +9,10 @@ export const STORED_TOKENS = 0;
 /** The partition has the tokens of `partitionTokens()`, and does not carry them. */
 export const DERIVED_TOKENS = 1;
 
-/** The token scheme among a partition's unknown fields: an enum value, or a name as in drafts of dskit. R-76 */
+/**
+ * A partition's *token scheme* says whether its entry carries its tokens, or they are derived from its id. This reads
+ * it from field 7 among the partition's unknown fields: an enum value, or a name as in drafts of dskit. R-76
+ */
 export function tokenSchemeOf(unknownFields: Uint8Array): number | string {
   const reader = new ProtobufReader(unknownFields);
   let scheme: number | string = STORED_TOKENS;

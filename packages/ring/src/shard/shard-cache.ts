@@ -1,4 +1,7 @@
-/** A shard with the requests that it answers. */
+/**
+ * A cached shuffle shard, with the arguments for which it is valid. A shard with a *look-back* also has the instances
+ * that were in it at any time during that period.
+ */
 export interface KeptShard<T> {
   readonly size: number;
   /** How far the request looks back, in milliseconds; 0: not at all. */
@@ -7,7 +10,10 @@ export interface KeptShard<T> {
   readonly fromUnixS: number;
   /** The latest such start. */
   readonly toUnixS: number;
-  /** How many instances the shard holds its own token index for. 0 if the shard is the whole ring. */
+  /**
+   * The number of the shard's instances, as a measure of the memory that it takes. 0 if the shard is the whole ring,
+   * which needs no token index of its own.
+   */
   readonly members: number;
   readonly ring: T;
 }
