@@ -8,8 +8,9 @@ export interface Codec<T> {
   /** Sent with every value, so that the receiver finds the same codec: `ringDesc`, `versions`, … */
   readonly id: string;
   /**
-   * Whether a CAS whose merge changes nothing resolves at once. Default false: it is retried for 9 s and then rejects, which
-   * suits values with timestamps in seconds.
+   * Whether a CAS whose merge changes nothing resolves at once. Default false: it is retried for 9 s and then rejects.
+   * That suits values with timestamps in seconds, where a second write within the same second changes nothing, but
+   * succeeds a second later.
    */
   readonly skipUnchanged?: boolean;
   encode(value: T): Uint8Array;

@@ -5,8 +5,9 @@ import type { LwwItem, WriteId } from './lww-item.ts';
 import { Ranges } from './ranges.ts';
 
 /**
- * The size limit of the rows for writers. It is an eighth of the store's default size, and enough for about 40,000
- * processes that have written.
+ * Dead writes are recorded in one row per writing process, or, for writes without a lasting number, in one row per key.
+ * This is the size limit of the rows for writers. It is an eighth of the store's default size, and enough for about
+ * 40,000 processes that have written.
  */
 const MAX_WRITER_BYTES = 2 * 1024 * 1024;
 /** The rows for keys have a size limit of their own, so that deleted default values do not push out the rows for writers. */
@@ -121,8 +122,8 @@ class Rows {
   }
 
   /**
-   * Adds dead writes that this member has seen. Their times are raised above that of the dropped rows, so that a slow
-   * clock cannot get a new row dropped at once.
+   * Adds dead writes that this member has seen. Rows no newer than `#droppedUnixMs` are discarded, so the times of the
+   * new rows are raised above it. Otherwise a row dated by a slow clock would be dropped at once.
    */
   with(rows: readonly Row[]): Rows {
     if (rows.length === 0) return this;

@@ -43,7 +43,10 @@ export class ElectedReplica implements Mergeable<ElectedReplica> {
     return { value: incoming, change: incoming };
   }
 
-  /** One name for the whole value, so that a queued broadcast is never invalidated by the broadcast of a different value. */
+  /**
+   * The value counts as one item, whose name is made of its content. A new broadcast replaces a queued one that has the
+   * same item names, so with these names it never replaces the broadcast of a different value.
+   */
   mergeContent(): readonly string[] {
     const { replica, receivedUnixMs, deletedUnixMs, electedUnixMs } = this;
     return replica === '' ? [] : [`${replica} ${receivedUnixMs} ${deletedUnixMs} ${electedUnixMs}`];

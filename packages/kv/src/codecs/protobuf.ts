@@ -30,7 +30,8 @@ export interface ProtobufCodecOptions<T> {
  * A codec that writes protobuf messages and compresses them with snappy. As `codec.NewProtoCodec` in dskit. K-3
  *
  * A value that came from `decode` is relayed as the original message, including the fields that this member's schema
- * lacks. If `merge` builds a new value from parts of two, each part has to keep its own bytes.
+ * lacks. A new value that `merge` builds from parts of two has no original message, so it loses such fields unless your
+ * type keeps the encoded bytes of each part.
  */
 export function protobufCodec<T>(options: ProtobufCodecOptions<T>): Codec<T> {
   checkOptions('protobufCodec', options, {

@@ -24,7 +24,8 @@ export interface RingChange {
   isHeartbeat(): boolean;
   /**
    * Undefined if this member gossips no heartbeat vectors for the ring. `hasWriter`: vectors carry heartbeats that this
-   * member writes. `isContested`: see `HeartbeatWriter.isContested`; those heartbeats are then sent directly.
+   * member writes. `isContested`: another process has recently written the same entry, so each heartbeat is sent
+   * directly as a whole entry.
    */
   readonly vectors: { readonly hasWriter: boolean; readonly isContested: boolean } | undefined;
   /** Whether a program on this member writes to the ring. */
