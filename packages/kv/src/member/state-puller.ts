@@ -7,7 +7,7 @@ import type { KeyValuePair } from '../codecs/key-value-pair.ts';
 /** After this long without an answer, the next member is asked too. */
 const HEDGE_MS = 200;
 const MAX_ASKED = 30;
-/** The most states that one pull collects, counting only states with a wanted pair. Each can have megabytes. */
+/** A pull ends once this many full states have had a key that its caller wants (`isWanted`). Each can have megabytes. */
 const MAX_STATES = 5;
 
 /** The order in which members are asked, by their last answer. */

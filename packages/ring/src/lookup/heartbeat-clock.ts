@@ -1,9 +1,9 @@
 import type { Clock } from '@ml/runtime';
 
 /**
- * The clock is held back only for the part of this process's lag in reading gossip that exceeds this fraction of the
- * heartbeat timeout. The timeout has room for that much lag, and holding the clock back delays the detection of a
- * crash.
+ * While this process lags in reading gossip, new heartbeats wait unread, so the clock that measures their age is held back.
+ * That delays the detection of a crash. So a lag of up to this fraction of the heartbeat timeout, for which the timeout has
+ * room, does not hold the clock back.
  */
 const TOLERATED_SHARE = 1 / 4;
 /**
