@@ -1,7 +1,4 @@
-import { encodeUtf8, fnv1a } from '@ml/wire';
-
-const FNV_OFFSET = 0x811c9dc5;
-const FNV_PRIME = 0x01000193;
+import { fnv1aOfText } from '@ml/wire/internal';
 
 /**
  * Says which members a key belongs to. Rendezvous hashing: each member gets a score for the key, and the highest scores
@@ -43,14 +40,7 @@ export class Owners<T extends { readonly id: string }> {
 }
 
 function hashOf(text: string): number {
-  // FNV-1a of the UTF-8 bytes. Most keys are ASCII, and encoding them would take longer than all else.
-  let hash = FNV_OFFSET;
-  for (let at = 0; at < text.length; at += 1) {
-    const unit = text.charCodeAt(at);
-    if (unit >= 0x80) return mix(fnv1a(encodeUtf8(text)));
-    hash = Math.imul(hash ^ unit, FNV_PRIME);
-  }
-  return mix(hash);
+  return mix(fnv1aOfText(text));
 }
 
 /** The finalizer of MurmurHash3: each bit of the input changes about half of the bits of the result. */
