@@ -54,7 +54,7 @@ interface Call<Q extends z.ZodObject, B extends z.ZodType> extends Sources {
 
 /** One operation of the API. */
 export interface Endpoint extends EndpointSpec<z.ZodObject, z.ZodType> {
-  /** The answer, or undefined if it was sent already. @throws {ProblemError} */
+  /** The answer as an object or as JSON text, or undefined if it was sent already. @throws {ProblemError} */
   handle(sources: Sources, request: FastifyRequest, reply: FastifyReply): unknown;
 }
 

@@ -3,7 +3,7 @@ import { PassThrough, pipeline } from 'node:stream';
 import type { MemberlistKv, Values } from '@ml/kv';
 import type { FastifyReply } from 'fastify';
 import * as z from 'zod';
-import { valueEventSchemas } from '../../contract/schema/values.ts';
+import { type JsonValue, valueEventSchemas } from '../../contract/schema/values.ts';
 import { valueVersion } from '../../contract/value-version.ts';
 import type { HttpContext } from '../context.ts';
 import { problem, refuse } from './data-access.ts';
@@ -37,8 +37,12 @@ export const VALUE_EVENTS: OtherContent = {
   events: valueEventSchemas,
 };
 
-export function etagOf(value: unknown): string {
-  return `"${valueVersion(JSON.stringify(value))}"`;
+/** Sets the ETag of a value, and returns the answer's JSON. The value can be large, so it is serialised only once. */
+export function answerValue(reply: FastifyReply, { key, value, ...rest }: JsonValue): string {
+  const json = JSON.stringify(value);
+  reply.header('etag', `"${valueVersion(json)}"`);
+  const fields = Object.entries(rest).map(([name, one]) => `,"${name}":${JSON.stringify(one)}`);
+  return `{"key":${JSON.stringify(key)},"value":${json}${fields.join('')}}`;
 }
 
 /**

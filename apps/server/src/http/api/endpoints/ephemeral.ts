@@ -14,7 +14,13 @@ import {
 import type { HttpContext } from '../../context.ts';
 import { prefixQuery, problem, refuse, refuseObserver, storeOf } from '../data-access.ts';
 import { type Endpoint, endpoint } from '../endpoint.ts';
-import { etagOf, replaceQuery, replacing, streamValues, VALUE_EVENTS } from '../value-calls.ts';
+import {
+  answerValue,
+  replaceQuery,
+  replacing,
+  streamValues,
+  VALUE_EVENTS,
+} from '../value-calls.ts';
 import { keyOf, parseBody, parseValue } from '../value-input.ts';
 
 const ofKey = { path: '/ephemeral/{key}', query: z.object({}), answer: ephemeralValueSchema };
@@ -44,8 +50,7 @@ const get = endpoint({
   run: async ({ context, request, reply, rest }) => {
     const [values, key] = [storeOf(context).ephemeral(), keyOf(request, rest)];
     const answer = found(key, await values.get(key).catch(refuse));
-    reply.header('etag', etagOf(answer.value));
-    return withEnd(context, answer);
+    return answerValue(reply, withEnd(context, answer));
   },
 });
 
@@ -60,8 +65,7 @@ const put = endpoint({
   run: async ({ context, request, reply, rest, body: value, query: { ttl, replaces } }) => {
     const [key, values] = [keyOf(request, rest), writerOf(context, ttl)];
     await replacing(context, { values, key, replaces }, () => values.set(key, value));
-    reply.header('etag', etagOf(value));
-    return withEnd(context, { key, value });
+    return answerValue(reply, withEnd(context, { key, value }));
   },
 });
 
