@@ -191,6 +191,24 @@ test('a batch is written in its order, and checked as single writes are', async 
   expect(await a('GET', '')).toEqual([{ key: 'k', value: 2 }]);
 });
 
+test('the values before the refused one of a batch stay, and those after it are not written', async () => {
+  const a = at(0);
+  const post = (batch: unknown) => a('POST', '', JSON.stringify(batch));
+  const keys = async () => (await a('GET', '')).map(({ key }) => key);
+  const around = (name, refused) => [{ key: name, value: 1 }, refused, { key: 'late', value: 1 }];
+  expect(await post(around('a', { key: '', value: 1 }))).toBe(400);
+  expect(await post(around('b', { key: 'ml/values', value: 1 }))).toBe(409);
+  expect(await keys()).toEqual(['a', 'b']);
+
+  // 64 of these values fill the 4 MiB. A key that a batch repeats takes its room only once.
+  const large = (_, at) => ({ key: `large/${at}`, value: 'x'.repeat(65_000) });
+  const all = Array.from({ length: 66 }, large);
+  for (let at = 0; at < 60; at += 15)
+    expect(await post(all.slice(at, at + 15))).toEqual({ written: 15 });
+  expect(await post([all[60], all[60], ...all.slice(60)])).toBe(413);
+  expect(await keys()).toHaveLength(2 + 64);
+});
+
 test('a PUT answers with the ETag that a GET gives', async () => {
   const pages = pagesOf(cluster.members[0], cluster);
   const request = { url: '/api/v1/kv/k', headers: { host } };

@@ -4,10 +4,11 @@ import type { HeartbeatWriter } from '../codecs/heartbeats.ts';
 import type { Mergeable } from '../codecs/mergeable.ts';
 import type { MemberLeases } from '../ephemeral/member-leases.ts';
 import type { TaskChannel } from '../tasks/task-channel.ts';
+import type { MemberValues } from '../values/member-values.ts';
 import type { Dependents } from './dependents.ts';
 import type { JoinObstacle } from './readiness.ts';
 
-/** What a ring needs of its store beyond the public interface. */
+/** What a ring or the server needs of its store beyond the public interface. */
 export interface StorePort {
   /** Why the member is not ready: it lacks the cluster's data, or no other member can reach it. */
   readonly joinObstacle: JoinObstacle | undefined;
@@ -15,6 +16,8 @@ export interface StorePort {
   readonly dependents: Pick<Dependents, 'add' | 'leave' | 'waitFor'>;
   /** Tells when each ephemeral value ends. */
   readonly leases: Pick<MemberLeases, 'endOf'>;
+  /** Writes many plain values at once. */
+  readonly values: Pick<MemberValues, 'setAll'>;
   /** The messages about the tasks of `runPerKey()`. */
   readonly tasks: TaskChannel;
   /** A client that does not wait for the join. `joinRing()` keeps its instance out of the ring until then. */

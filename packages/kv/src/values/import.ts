@@ -1,7 +1,7 @@
 import { utf8Length } from '@ml/wire/internal';
 import { backupOf, type CounterBackup } from '../codecs/counter.ts';
 import { parseValuesFile } from './file-format.ts';
-import { checkRoom, checkValueKey, jsonOfValue } from './limits.ts';
+import { checkValueKey, jsonOfValue, takeRoom } from './limits.ts';
 
 /**
  * The keys and values in the text of a values file. `path` names it in errors.
@@ -52,10 +52,6 @@ export function planValuesImport(
     count: stored.size,
     bytes: [...sizes.values()].reduce((sum, size) => sum + size, 0),
   };
-  for (const write of writes) {
-    checkRoom(write, used);
-    used.count += Number(write.isNew);
-    used.bytes += write.growth;
-  }
+  for (const write of writes) takeRoom(write, used);
   return new Map(writes.map(({ key, value }) => [key, value]));
 }
