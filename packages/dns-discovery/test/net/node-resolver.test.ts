@@ -101,6 +101,35 @@ describe('addresses from a name server', () => {
     );
   });
 
+  test('never come from a cache', async () => {
+    let last = 0;
+    const found = await withServer(
+      ({ name, type }) => (type === TYPE.A ? { records: [a(name, `10.0.0.${++last}`)] } : {}),
+      async (resolver) => {
+        const addresses: string[] = [];
+        for (const name of ['a.test', 'A.test', 'b.test', 'a.test', 'b.test', 'b.test', 'a.test'])
+          addresses.push(...(await resolver.lookupAddresses(name, {})));
+        return addresses;
+      },
+    );
+    expect(found).toEqual([1, 2, 3, 4, 5, 6, 7].map((host) => `10.0.0.${host}`));
+  });
+
+  test('are awaited for the whole timeout, however many quick answers came before', async () => {
+    const waitAfter = (quick: number) =>
+      withServer(
+        ({ name }) => (name === 'silent.test' ? undefined : { rcode: RCODE.NXDOMAIN }),
+        async (resolver) => {
+          for (let at = 0; at < quick; at++) await resolver.lookupAddresses(`${at}.test`, {});
+          const start = performance.now();
+          await expect(resolver.lookupAddresses('silent.test', {})).rejects.toThrow(DnsQueryError);
+          return performance.now() - start;
+        },
+        { timeoutMs: 2500 },
+      );
+    expect(Math.min(...(await Promise.all([1, 2, 3, 4].map(waitAfter))))).toBeGreaterThan(2400);
+  });
+
   test('of an IP are itself, without a query', async () => {
     await withServer(
       () => ({}),

@@ -1,0 +1,51 @@
+import { promises as dns } from 'node:dns';
+import { onAbort } from '@ml/runtime/internal';
+
+/** c-ares never waits longer than this for one try, whatever timeout it is given. */
+const LONGEST_TRY_MS = 5000;
+/** Once a channel has had this many answers, c-ares derives its timeout from their latency, down to 1 s. */
+const MAX_QUERIES = 3;
+
+/** What to ask for, and where. */
+export interface Question {
+  readonly name: string;
+  readonly server: string;
+  readonly timeoutMs: number;
+  readonly signal: AbortSignal | undefined;
+}
+
+interface Channel extends Pick<Question, 'server' | 'timeoutMs'> {
+  readonly resolver: dns.Resolver;
+  /** The names that the channel was asked for, in lower case. */
+  readonly names: string[];
+}
+
+/**
+ * Lends each query a `dns.Resolver`, which is a channel of c-ares. Creating a channel takes three times as long as a
+ * query, so a channel is reused as long as it behaves like a new one.
+ */
+export class Channels {
+  readonly #idle: Channel[] = [];
+
+  async ask<T>(question: Question, send: (resolver: dns.Resolver) => Promise<T>): Promise<T> {
+    const channel = this.#take(question);
+    channel.names.push(question.name.toLowerCase());
+    using _link = onAbort(question.signal, () => channel.resolver.cancel());
+    try {
+      return await send(channel.resolver);
+    } finally {
+      if (channel.names.length < MAX_QUERIES) this.#idle.push(channel);
+    }
+  }
+
+  #take({ name, server, timeoutMs }: Question): Channel {
+    const idle = this.#idle.pop();
+    // On Node 20.19 a channel caches its answers, so it must not be asked for a name twice.
+    const isNewName = idle?.names.includes(name.toLowerCase()) === false;
+    if (isNewName && idle.server === server && idle.timeoutMs === timeoutMs) return idle;
+    const tries = Math.ceil(timeoutMs / LONGEST_TRY_MS);
+    const resolver = new dns.Resolver({ timeout: timeoutMs, tries });
+    resolver.setServers([server]);
+    return { resolver, server, timeoutMs, names: [] };
+  }
+}
