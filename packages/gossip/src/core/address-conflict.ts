@@ -6,8 +6,9 @@ import { isGone } from './precedence.ts';
 import type { TimerRow } from './timer-table.ts';
 
 /**
- * The time between pulls from our own address. It is short enough to keep the heartbeats of a ring fresh, although no
- * gossip reaches this member.
+ * The time between pulls from the address that this member advertises, while another member answers there. Gossip for
+ * this member then reaches the other one, so these pulls are its source of updates. They must be frequent enough that
+ * the heartbeats in its copy of a hash ring do not look expired.
  */
 const PULL_INTERVAL_MS = 2000;
 /**
@@ -80,7 +81,8 @@ export class AddressConflict {
   /** Called when a push/pull was not answered by another member: it failed, or this member answered it itself. */
   unanswered(to: Address): void {
     if (!isSameAddress(to, this.#context.self.address)) return;
-    // The member that holds our address may only be busy, so check again after the next push/pull.
+    // The member that holds our address may only have been too busy to answer. Forgetting its name makes `answered()`
+    // treat it as newly listed after the next push/pull, which starts the check again.
     if (this.#isContested) this.#listed = undefined;
     this.#pulls = 0;
     this.#isContested = false;

@@ -18,7 +18,10 @@ export interface Broadcast {
 
 interface Entry {
   readonly broadcast: Broadcast;
-  /** Grows with each message, and is never used twice. memberlist can reuse an id, and then loses messages. G-30 */
+  /**
+   * The message's position in the order of queueing. An id is never used twice. In Go's memberlist, two queued messages
+   * can get the same id, and one of them is then lost. G-30
+   */
   readonly id: number;
   transmits: number;
   /**

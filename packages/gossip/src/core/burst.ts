@@ -15,12 +15,15 @@ const ROUND_STREAMS = 8;
 const ROUND_STREAM_BYTES = 10 * 1024 * 1024;
 const OVERHEAD_BYTES = COMPOUND_PART_OVERHEAD + USER_PART_OVERHEAD;
 /**
- * The size of a burst if packets are large, as over TCP. Only a closing member sends such a burst, which must have room
- * for the longest broadcast (1 MiB).
+ * The most bytes of a burst on a transport with large packets, such as TCP. There, ordinary rounds need no bursts (see
+ * `isBurst`), and only a closing member sends one. That burst must have room for the longest allowed broadcast, 1 MiB.
  */
 const LAST_ROUND_BYTES = 1024 * 1024 + OVERHEAD_BYTES;
 
-/** The application's messages for a round in which they do not fit in one packet. Each target gets all of them. G-74 */
+/**
+ * A *burst* is a gossip round in which the application's messages do not fit in one packet. This holds the messages of
+ * such a round. Each target of the round gets all of them. G-74
+ */
 export interface Burst {
   /** The messages of each packet. */
   readonly packets: readonly (readonly Uint8Array[])[];

@@ -2,8 +2,8 @@ import type { Clock } from '@ml/runtime';
 import { RateLimiter } from './rate-limiter.ts';
 
 /**
- * The most CPU time that an address can use in a burst. One piece of work never counts as more, even if the process was
- * stopped during it.
+ * The most CPU time that an address can use in a burst. It also caps what one piece of work is charged: work is timed
+ * by the clock, so a pause of the process during the work would otherwise count as CPU time.
  */
 const BURST_MS = 1000;
 

@@ -3,7 +3,10 @@
  * shortens it.
  */
 export interface SuspicionPlan {
-  /** After this many confirmations the time is `minMs`. The first accusation does not count. */
+  /**
+   * How many confirmations reduce the timeout to `minMs`. A confirmation is an accusation by a further member, so the
+   * first accusation does not count.
+   */
   readonly confirmations: number;
   readonly minMs: number;
   readonly maxMs: number;
@@ -18,8 +21,8 @@ export interface SuspicionScale {
 }
 
 /**
- * Plans a suspicion in a cluster of `members`. `confirmers` is how many of them can accuse a member. In memberlist, the
- * two numbers are always equal. G-7, G-48
+ * Plans a suspicion in a cluster of `members`. `confirmers` is the number of members from which confirmations can be
+ * expected: all of them as in Go's memberlist, or only the live ones with `suspicionCountsOnlyAlive`. G-7, G-48
  */
 export function suspicionPlan(
   scale: SuspicionScale,

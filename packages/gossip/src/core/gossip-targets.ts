@@ -37,8 +37,9 @@ export class GossipTargets {
    * member in twenty would have to wait for the next round. With zone-aware routing, a bridge picks a bridge of another
    * zone even before its neighbour. G-59 G-60
    *
-   * If members probe only their neighbour, membership updates are also sent to the neighbour, skipping suspects. A
-   * member that missed a death would not find it by its own probes, and would wait for a push/pull.
+   * With `neighbourProbeIntervalMs`, each member probes only its neighbour, so a member that missed the news of a death
+   * would not notice it before its next push/pull. In that mode, membership updates therefore go to the neighbour too,
+   * or to the next alive member if the neighbour is suspect.
    *
    * Alive messages go to the neighbour too. A member that missed a join or a refutation would leave a live member out
    * of the cycle.
@@ -64,19 +65,22 @@ export class GossipTargets {
           (entry) => isNear?.(entry) !== false && (entry === ownEntry || counts(entry)),
         );
       add(next, config.gossipNodes);
-      // If the neighbour seems down, also sends to the next member that seems up. Otherwise the broadcast's path around
-      // the cycle would end here until a crash is detected, or while a link is broken.
+      // A new broadcast travels around the cycle from neighbour to neighbour. If our neighbour seems down, the
+      // broadcast would stop here, so it is also sent to a spare target: the next member in the cycle that seems up.
       if (next !== ownEntry && !this.#seemsUp(next)) {
         const spare = firstAfterNext((entry) => this.#seemsUp(entry));
         add(spare, config.gossipNodes);
-        // A suspect between the neighbour and the spare target may be running, and no other member is certain to send
-        // to it.
+        // The spare target may lie beyond members that only seem down, such as suspects. They may be running, and would
+        // then be left out of the cycle. So if packets to the neighbour are failing, the next member that takes packets
+        // is added too.
         if (!this.#takesPackets(next)) {
           const skipped = firstAfterNext((entry) => this.#takesPackets(entry));
           add(skipped, config.gossipNodes);
         }
       }
-      // One target stays random, or a burst would take a number of hops that is linear in the number of members.
+      // A burst also goes to the neighbour's neighbour, but only if that leaves one target to be chosen at random. With
+      // neighbours alone, the burst could only travel along the cycle, in a number of hops that grows linearly with the
+      // cluster.
       if (neighbours > 1 && next !== ownEntry)
         add(members.after(next, isNear), config.gossipNodes - 1);
     }
@@ -89,10 +93,13 @@ export class GossipTargets {
   }
 
   /**
-   * Returns the targets whose packets count towards the retransmit limit: the alive targets whose packets are not
-   * failing. If no target qualifies, another member that does is chosen. Failing that, the same is tried without
-   * requiring the state `alive`. Otherwise, after many members have vanished, a broadcast's retransmissions would be
-   * spent on them, and the broadcast would miss the remaining members. G-83
+   * Returns the targets whose packets count towards a broadcast's retransmit limit. Packets to members that have
+   * vanished must not count: they would use up the limit before the remaining members got the broadcast. The result is
+   * the first of these that exists:
+   * 1. The targets that are alive and to which packets are not failing.
+   * 2. One other such member.
+   * 3. As 1 and then 2, but in any state that still gets gossip, such as suspect.
+   * 4. All of `targets`. G-83
    */
   mostReliable(now: number, targets: readonly MemberEntry[]): readonly MemberEntry[] {
     const { config, members } = this.#context;
@@ -113,9 +120,10 @@ export class GossipTargets {
   }
 
   /**
-   * Returns `targets`, plus up to {@link MAX_ADDED} other live members while there are signs of a network fault. A
-   * member that is connected only to us would otherwise get the broadcast only by chance, since our neighbour may not
-   * reach that member. Only the author of a broadcast widens its targets, so the traffic grows linearly. G-84
+   * Returns `targets`, plus up to {@link MAX_ADDED} other live members while there are signs of a network fault: a
+   * raised health score, a suspect, or failing packets. During such a fault, some member may be reachable only from
+   * this one, so that no other member can relay the broadcast to it. Only the member that created a broadcast adds
+   * these targets. If relaying members did so too, the extra traffic would be multiplied by their number. G-84
    */
   widened(targets: readonly MemberEntry[]): readonly MemberEntry[] {
     const { config, members, awareness, self, hasDatagrams } = this.#context;
@@ -161,8 +169,8 @@ export class GossipTargets {
   }
 
   /**
-   * Whether packets to this member seem to arrive. An earlier process at our own address does not count: packets to it
-   * do not fail, but come back to us.
+   * Whether packets to this member seem to arrive. False for a member that is listed at our own address, such as an
+   * earlier process there: packets to it do not fail, but they come back to us.
    */
   #takesPackets({ identity: { address } }: MemberEntry): boolean {
     const { isFailing, self } = this.#context;
@@ -185,9 +193,10 @@ export class GossipTargets {
   }
 
   /**
-   * An extra target for a member whose event loop lags. Such a member needs several slow turns to open a connection, so
-   * its heartbeats would arrive stale. This returns a responsive member to which a connection is already open, unless
-   * `targets` includes one. G-78
+   * Returns an extra gossip target while this member's event loop lags. Opening a connection then takes several slow
+   * iterations of the loop, so a broadcast over a new connection, such as a heartbeat, would arrive stale. The extra
+   * target is a responsive member to which a connection is already open. Empty if `targets` includes such a member.
+   * G-78
    */
   #connectedRelay(targets: readonly MemberEntry[], allows: Filter): readonly MemberEntry[] {
     const { verifier, self, members, heardAt, liveness } = this.#context;

@@ -12,11 +12,16 @@ import type { TimerRow } from './timer-table.ts';
 
 /** A leaving member gossips this many times as often as usual. G-55 */
 const LEAVING_SPEED = 4;
-/** Persistent connections lose no packets, so retransmits can wait this many intervals to piggyback on a new broadcast. G-45 */
+/**
+ * Over persistent connections, the retransmissions of a broadcast are this many gossip intervals apart instead of one.
+ * Such connections lose no packets, so a retransmission is not urgent, and may share a packet with a later broadcast.
+ * G-45
+ */
 const LOSSLESS_INTERVALS = 2;
 /**
- * A burst is sent to this many neighbours. If only one member were certain to send to each member, some of a burst's
- * hundreds of messages would miss somebody. G-74
+ * A burst (see `Burst`) is sent to this many of the members that follow this one in the cycle of
+ * `GossipTargets.choose`, instead of one. Each member then has two predecessors that send to it. With only one, some of
+ * a burst's hundreds of messages would miss somebody. G-74
  */
 const BURST_NEIGHBOURS = 2;
 /**
@@ -28,9 +33,9 @@ const PACED_INTERVALS = { unsent: 1 / 3, retransmits: 5 } as const;
 /** The most members that a flush is sent to. In a larger cluster, these members relay the messages to the rest. */
 const MAX_FLUSH_TARGETS = 32;
 /**
- * The most members that get a broadcast again after most targets of its round have vanished. The limit is high because
- * few of these members may still be running. Members whose packets fail no longer count as targets, so the resend does
- * not recur. G-86
+ * The most members to which `#resendIfLost` sends a broadcast again, after most of its first targets turned out to have
+ * vanished. The limit is high because, after such a loss, most of the other listed members may be gone too. Later
+ * broadcasts do not repeat this cost, because members to which packets fail are no longer counted as targets. G-86
  */
 const MAX_RESEND_TARGETS = 256;
 
@@ -67,10 +72,7 @@ export class Gossiper {
   #retransmitAt = 0;
   #timer: TimerRow | undefined;
   #rounds = 0;
-  /**
-   * Whether the application has queued a broadcast of its own, not a relayed one, since the last round that was not
-   * paced.
-   */
+  /** Whether the application has queued a broadcast of its own, not a relayed one, since the last `#fullRound()`. */
   #hasOwnNews: boolean = false;
 
   constructor(context: CoreContext, membership: Membership, outbox: Outbox) {
@@ -211,8 +213,9 @@ export class Gossiper {
     }
     this.#tickAt = now + this.#intervalMs;
     if (hasUnsent) this.#unsentAt = this.#tickAt;
-    // A round that ran before the retransmissions were due counts as their round, so the next one is scheduled from
-    // their due time.
+    // A round for a new broadcast may run before the retransmissions are due, and carries them too. The next
+    // retransmissions are then scheduled from that due time instead of from now, so that early rounds do not raise the
+    // average rate of rounds.
     const dueAt = Math.min(Math.max(now, this.#retransmitAt), this.#tickAt);
     const intervals = this.#isLossless(targets) ? LOSSLESS_INTERVALS : 1;
     this.#retransmitAt = dueAt + intervals * this.#intervalMs;

@@ -6,20 +6,21 @@ import type { TimerRow, TimerTable } from './timer-table.ts';
 /** An ack is recognised until this many later probes have gone unanswered. */
 const MAX_OVERDUE = 16;
 /**
- * After a late ack, its sender counts as busy for this many probes. It is several, since the next probe can start
- * before the late ack of the previous one arrives.
+ * After a late ack, its sender counts as busy during this many of our next probes of it. One would not be enough: a
+ * probe can start before the late ack of the previous probe has arrived and renewed the count.
  */
 const EXCUSED_PROBES = 4;
 /**
- * How long a member is not declared dead after a late answer: four event-loop turns of 3 s. A suspicion can be as short
- * as 4 s, and a refutation that is delayed by one such turn would miss it.
+ * For how long after a late answer a member is not declared dead. It covers four iterations of a busy member's event
+ * loop at 3 s each. The suspicion timeout alone can be as short as 4 s, so one such iteration could delay the member's
+ * refutation beyond it.
  */
 const REPRIEVE_MS = 12_000;
 
 /**
  * Tracks the members whose acks arrive over UDP, but after the probe's deadline. Their event loop is busy, so a ping on
- * a stream would be late too. Such a ping would also use up a turn of the busy member's event loop, ahead of joins and
- * reliable messages. G-81
+ * a stream would be late too. Such a ping would also wait in the busy member's accept queue, and delay the joins and
+ * reliable messages behind it. G-81
  */
 export class LateAcks {
   readonly #overdue = new BoundedMap<number, MemberEntry>(MAX_OVERDUE);
@@ -52,7 +53,8 @@ export class LateAcks {
 
   /**
    * Protects a member that has answered late from being declared dead for a while. The answer is an ack or a
-   * refutation. All members see a refutation, however rarely they probe its sender.
+   * refutation. Refutations count because they are gossiped to everybody, whereas a late ack is seen only by the member
+   * that sent the probe.
    */
   reprieve(now: number, name: string): void {
     this.#timers.cancel(this.#reprieves.get(name));

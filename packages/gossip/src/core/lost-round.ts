@@ -7,14 +7,15 @@ import type { MemberEntry } from './member-table.ts';
  */
 const CHECK_MS = 2500;
 /**
- * A check that runs more than this much too late means that the process was paused. The round's messages may then be
+ * If the check's timer fires more than this much too late, the process was paused. The round's messages may then be
  * stale, and are not resent. K-65
  */
 const LATE_MS = 500;
 
 /**
- * Calls `resend` if most targets of a round turn out to have vanished. A broadcast uses up its transmissions in less than a
- * second, long before a packet is known to have failed, so the remaining members would wait for a push/pull. G-86
+ * Calls `resend` if most targets of a round turn out to have vanished. A broadcast reaches its retransmit limit in less
+ * than a second, long before its packets are known to have failed. Without the resend, the members that are still
+ * running would learn of it only at their next push/pull. G-86
  */
 export function watchForLoss(
   { timers, isFailing }: CoreContext,

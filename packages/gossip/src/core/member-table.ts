@@ -95,7 +95,10 @@ export class MemberTable {
     return next;
   }
 
-  /** Adds a member as dead and of incarnation 0, at a random place of the probe order. G-4 */
+  /**
+   * Adds a member at a random place of the probe order. It starts as dead with incarnation 0, so that the alive message
+   * which introduces it (incarnation 1 or more) is applied like any other update. G-4
+   */
   insert(identity: Identity): MemberEntry {
     assert(!this.#byName.has(identity.name), 'a new member is not in the table');
     const entry: MemberEntry = {

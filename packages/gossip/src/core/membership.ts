@@ -37,8 +37,9 @@ export class Membership {
   #updates = 0;
   #aliveUpdates = 0;
   /**
-   * The incarnation of the last accusation against this member, if it was not refuted. Each pull brings that accusation
-   * again, and it is reported only once.
+   * The incarnation of the last accusation against this member, if the member left it unrefuted because it is
+   * unreachable (see `defend`). Every full state that the member pulls repeats that accusation, so this field keeps the
+   * `accused` event from being emitted again.
    */
   #unrefuted: number | undefined;
 
@@ -179,8 +180,9 @@ export class Membership {
     if (entry === undefined || this.#isForged(entry, message, 'accused')) return;
     if (judge(entry, message) !== 'replace') return;
     if (from !== node && this.#context.liveness(entry.identity) !== undefined) {
-      // Treats the death as a mere suspicion, because our transport has evidence about the member that the accuser
-      // lacks. Accepting the death would remove a member that is only busy, or that holds a lease.
+      // Treats the death as a mere suspicion. Our transport knows more than the accuser: it sees that the member is
+      // only slow, or has not yet ruled that out (`Transport.liveness`). Accepting the death could remove a member that
+      // is only busy, or that still holds a lease.
       this.handleSuspect(now, { type: 'suspect', node, from, incarnation }, 'accused');
       return;
     }
@@ -251,10 +253,10 @@ export class Membership {
   }
 
   /**
-   * Called when a peer lists a member as alive that we consider dead. Tells that member of its death, so that it can
-   * refute it. Only a refutation can overrule a death, and after a partition nobody else may remember to accuse the
-   * member. The message says `dead`, because a member that refuted a mere suspicion would never learn that it had been
-   * declared dead. G-92
+   * Called when a peer lists a member as alive that we consider dead. Sends that member the news of its own death, so
+   * that it can refute it with a higher incarnation. Nothing else can overrule a death, and after a partition the
+   * gossip about the death may have ended without reaching the member. The message says `dead` instead of `suspect`, so
+   * that the member also learns that it had been declared dead. G-92
    */
   #askToRefute({ identity, incarnation }: MemberEntry): void {
     const { config, self } = this.#context;
@@ -380,8 +382,10 @@ export class Membership {
   }
 
   /**
-   * Whether to ignore an accusation of another member, because it must be forged. Accusations with the largest
-   * incarnation are believed only if they come from this member's own prober or a full state. G-35
+   * Whether to ignore an accusation against another member, because it must be forged. There are two signs:
+   * - Its incarnation is more than {@link MAX_JUMP} above the known one.
+   * - It has the largest possible incarnation, and arrived as gossip. With that incarnation, only this member's own
+   *   prober and full states are believed. G-35
    */
   #isForged(entry: MemberEntry, { incarnation }: Suspect | Dead, reason: SuspicionReason): boolean {
     const isCeiling = incarnation === MAX_INCARNATION && reason === 'accused';

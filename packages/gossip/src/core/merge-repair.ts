@@ -11,14 +11,16 @@ const NEWCOMER_MS = 30_000;
 const QUIET_INTERVALS = 3;
 
 /**
- * Starts a push/pull with a new neighbour after the sides of a partition have met. Until all members agree on the cycle
- * of neighbours, an alive message can miss a member, which would then wait for a scheduled push/pull. G-91
+ * Starts a push/pull with a new neighbour after the sides of a partition have met. Alive messages are passed along a
+ * cycle of *neighbours* (see `GossipTargets.choose`), which each member computes from its own member list. While those
+ * lists still differ, the cycle has gaps and a message can miss a member. Without this repair, that member would wait
+ * for its next scheduled push/pull. G-91
  */
 export class MergeRepair {
   readonly #context: CoreContext;
   readonly #membership: Membership;
   readonly #router: ZoneRouter;
-  /** For each number of live members up to the present one, when the cluster last grew to it. */
+  /** Element `i` is the time at which the number of live members last grew to `i + 1`. */
   readonly #reachedAt: number[] = [];
   /** A neighbour counts as new if it became alive at or after this time. */
   #newSince = 0;

@@ -8,8 +8,8 @@ import { pingFrom } from './ping.ts';
 const SAFE_BYTES = 1200;
 const INTERVAL_MS = 10_000;
 /**
- * How many large pings must be lost in a row before the warning. With 5% random loss in each direction, that happens by
- * chance once in 100,000 checks.
+ * How many large pings must be lost in a row before the warning. With 5% random loss in each direction, about one ping
+ * in ten goes unanswered, so five in a row do so by chance once in 100,000 checks.
  */
 const ATTEMPTS = 5;
 

@@ -93,13 +93,15 @@ export class Prober {
     if (this.#probe === undefined) this.#probeNext(now);
     else {
       this.#isLate = true;
-      // Checks at each tick, because a bad health score can stretch one probe over eight ticks.
+      // A probe is still running. Reachability is checked now instead of only at the probe's end, because a bad health
+      // score stretches a probe over up to `awarenessMaxMultiplier` ticks (eight by default).
       this.#checkOwnReachability(now, this.#probe);
     }
   }
 
   #checkOwnReachability(now: number, { wasLate, target }: Probe): void {
-    // Skips the check if the target is busy: the check's pull would only lengthen that member's accept queue.
+    // A target that is known to be busy explains the missing ack, so this member has no reason to doubt that it can be
+    // reached. The check would also pull a full state, which could only lengthen the busy member's accept queue.
     const isBusy = wasLate || this.#context.liveness(target.identity) !== undefined;
     if (!isBusy) this.#reachability.unanswered(now);
   }
@@ -260,8 +262,8 @@ export class Prober {
       });
       return;
     }
-    // If packets from no member arrive, the fault is on our side. Only a failed ping over a stream is then evidence
-    // against the target.
+    // While the reachability check runs, no packets arrive from any member, so the missing ack is probably our own
+    // fault. The target is then blamed only if it has also failed a ping over a stream.
     const isOwnFault = this.#reachability.isChecking && probe.answeredOnStream !== false;
     this.#checkOwnReachability(now, probe);
     if (probe.answeredOnStream) {
@@ -273,7 +275,8 @@ export class Prober {
       }
       awareness.change(-1);
     } else if (!isOwnFault && liveness(identity) !== 'slow') {
-      // A missing nack means that this member itself may be the one that hears nothing. Lifeguard §IV-A
+      // Each member that was asked for an indirect ping sends a nack if the target does not answer. A missing nack thus
+      // suggests that this member is the one that hears nothing, and worsens its health score. Lifeguard §IV-A
       awareness.change(
         probe.expectedNacks > 0 ? Math.max(0, probe.expectedNacks - probe.nacks) : 1,
       );

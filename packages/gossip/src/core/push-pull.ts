@@ -10,7 +10,10 @@ import type { Membership } from './membership.ts';
 import { isGone, MAX_INCARNATION } from './precedence.ts';
 import { ZoneRouter } from './zone-router.ts';
 
-/** A bridge exchanges states with a bridge of another zone and with one more member. G-60 */
+/**
+ * With zone-aware routing, a *bridge* is a member that talks to other zones (see `ZoneRouter`). In each round of
+ * push/pulls it has two peers: a bridge of another zone, and one more member. G-60
+ */
 const BRIDGE_PEERS = 2;
 
 /** Why the state of another member was not merged. */
@@ -109,8 +112,9 @@ export class PushPuller {
   }
 
   /**
-   * Whether a member has the largest incarnation both here and in the record. Such a record refutes no accusation.
-   * Otherwise members that do not know of a death yet would make the dead member alive again. G-35
+   * Whether a member has the largest incarnation both in our table and in the record. An alive message with that
+   * incarnation overrides even a death (see `isNewer` in `precedence.ts`), so the caller ignores such a record.
+   * Otherwise the full state of any peer that has not heard of the death yet would revive the dead member. G-35
    */
   #isAtCeiling({ name, incarnation }: PushPullRecord): boolean {
     if (incarnation !== MAX_INCARNATION) return false;
@@ -153,8 +157,8 @@ export class PushPuller {
       );
     const alive = sample(({ state }) => state === 'alive');
     const fails = ({ identity }: MemberEntry): boolean => isFailing(identity.address);
-    // Adds spare peers if packets to a chosen peer are failing. After many members have vanished, the next push/pull
-    // that works could otherwise be minutes away. G-85
+    // Adds spare peers if packets to a chosen peer are failing. After many members have vanished, most random peers are
+    // gone, so it could otherwise take minutes until a round picks one that answers. G-85
     const spare = alive.some(fails) ? sample((one) => !isGone(one.state) && !fails(one)) : [];
     const peers = [...new Set([...first, ...alive, ...spare])];
     this.#context.emit({ type: 'pushPull', to: peers.map(({ identity }) => identity.address) });

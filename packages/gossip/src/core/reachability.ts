@@ -12,14 +12,20 @@ import type { TimerRow } from './timer-table.ts';
 /** A check pings its peer once in each step. */
 const STEP_MS = 1000;
 const FIRST_STEPS = 4;
-/** The peer may have been paused until it answered the last push/pull, so it gets this many more pings. */
+/**
+ * How many pings follow the check's second push/pull. The peer may have been paused during the first pings and have
+ * resumed only in time for that push/pull, so their going unanswered is not proof enough.
+ */
 const LAST_STEPS = 2;
 /**
- * The number of steps between the pulls of an unreachable member. Pulls must be frequent enough to keep the heartbeats
- * of a ring fresh.
+ * The number of steps between the pulls of an unreachable member. Such a member gets updates only by pulling, and must
+ * do so often enough that the heartbeats in its copy of a hash ring do not look expired.
  */
 const PULL_STEPS = 2;
-/** How many members are tried to begin a check, and how many at a time. */
+/**
+ * A check begins with a pull from any member that answers. At most `MAX_PULLS` members are tried, `PARALLEL_PULLS` of
+ * them at a time.
+ */
 const MAX_PULLS = 16;
 const PARALLEL_PULLS = 2;
 const REPORT_INTERVAL_MS = 30_000;
@@ -56,7 +62,10 @@ export class Reachability {
   /** Set after a failed probe, until a packet arrives. */
   #silence: TimerRow | undefined;
   #heardAt: number = Number.NEGATIVE_INFINITY;
-  /** No packet has arrived since the start, or for a probe interval in which a probe has failed. */
+  /**
+   * Whether the next answered push/pull starts a check. True until the first packet arrives, and again when a probe has
+   * failed and no packet has arrived for a probe interval.
+   */
   #needsCheck: boolean = true;
   /** When this member was last reported as unreachable. Undefined once a packet has arrived. */
   #reportedAt: number | undefined;
@@ -68,8 +77,9 @@ export class Reachability {
   }
 
   /**
-   * A member that has lost all its peers counts as reachable: it has no evidence either way, and must not stay unready
-   * forever.
+   * False while another member answers at our address, or while the check's verdict "unreachable" stands. The verdict
+   * is set aside once this member has no peers left and no check runs: nobody could send it a packet then, and it must
+   * not stay unready forever.
    */
   get isReachable(): boolean {
     if (this.conflict.holder !== undefined) return false;
@@ -77,7 +87,10 @@ export class Reachability {
     return this.#check === undefined && this.#context.members.live <= 1;
   }
 
-  /** Whether a push/pull has worked, and no packet has arrived since. Silence is then no evidence against another member. */
+  /**
+   * Whether this member has reason to doubt that packets reach it: a push/pull has worked but no packet has arrived
+   * since, or another member has answered at our address. A missing ack is then no evidence against another member.
+   */
   get isChecking(): boolean {
     return this.#check !== undefined || this.conflict.isContested;
   }
@@ -128,13 +141,15 @@ export class Reachability {
     if (isOff || !this.#needsCheck || this.#isOwn(peer)) return;
     this.#untried = [];
     if (this.#reportedAt === undefined && verifier.isNeeded(peer)) {
-      // This member lags, so packets may be waiting unread, and the check proves nothing. Repeats it soon: by the next
-      // periodic push/pull, all other members may have been declared dead.
+      // This member's event loop lags, so packets may have arrived and be waiting unread, and their absence proves
+      // nothing. The check is started again now. If it waited for the next scheduled push/pull, a member that really is
+      // unreachable could have declared all others dead by then.
       this.#endCheck();
       this.#schedule(now, { peer, steps: FIRST_STEPS, endsInVerdict: false });
       return;
     }
-    // After a pause, this answer may be handled before the overdue timers have reported the pause.
+    // If the process was just paused, `paused()` may not have been called yet: overdue timers trigger it, and this
+    // answer can be handled before them. So the pause is accounted for here.
     const pauseMs = timers.pauseMs(now);
     if (pauseMs > 0) this.paused(now, pauseMs);
     this.#check ??= { since: now, peer };
@@ -218,7 +233,8 @@ export class Reachability {
     } else if (this.#reportedAt === undefined) {
       emit({ type: 'pushPull', to: [peer] });
     } else {
-      // Ask two peers: the one that answered last may have stale state too, and a random one may be dead and time out.
+      // This member is known to be unreachable, and pulls to stay current. It asks both the peer that answered last and
+      // a random one: the first may have stale state itself, and the second may be dead and time out.
       this.#chooseCandidates();
       this.#untried = this.#untried.filter((one) => !isSameAddress(one, peer));
       this.#untried.splice(1, 0, peer);

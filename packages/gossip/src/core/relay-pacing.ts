@@ -4,21 +4,25 @@ import { keepsConnections } from './identity.ts';
 import type { MemberEntry } from './member-table.ts';
 
 /**
- * Pacing is used only if at most this share of the alive members is able to pace. With a larger share, the last members
- * would hear of a change noticeably later.
+ * Pacing is used only if at most this share of the alive members is able to pace, which the members that support
+ * persistent connections are. The others, such as dskit members, relay at full speed. With too few of those, the last
+ * members would hear of a change noticeably later.
  */
 const MAX_SHARE = 1 / 6;
 /**
- * If more than this share of the members can pace, a new broadcast needs two targets to make up for its slower
- * retransmissions.
+ * If more than this share of the alive members is able to pace (see {@link MAX_SHARE}), a paced round sends a new
+ * broadcast to two targets instead of one. That makes up for the longer wait until its retransmissions.
  */
 const MAX_SHARE_FOR_ONE = 1 / 16;
 
 /**
- * Decides when relayed broadcasts are *paced*, that is, sent to fewer targets per round. In a cluster of dskit members,
- * each packet costs a connection. A change spreads so fast that one packet sent at once helps as much as three sent at
- * the next tick. So a paced round has one or two targets, and the retransmissions are piggybacked on later changes. The
- * number of retransmissions stays the same, and so does the chance of missing a member. G-80
+ * Decides when broadcasts that this member only relays are *paced*: sent to one or two targets per round instead of
+ * `gossipNodes`, with the retransmissions delayed so that they can share packets with later changes.
+ *
+ * This saves connections among dskit members, where each packet needs a new one. It costs little time, because a paced
+ * round sends at once, whereas dskit waits for its next gossip tick: one early packet spreads a change as fast as three
+ * later ones. A broadcast is still sent as many times in total, so the chance that it misses a member stays the same.
+ * G-80
  */
 export class RelayPacing {
   readonly #context: CoreContext;

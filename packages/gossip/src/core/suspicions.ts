@@ -81,8 +81,9 @@ export class Suspicions {
     const suspicion = this.#running.get(entry)?.suspicion;
     if (suspicion?.confirm(accuser) !== true) return undefined;
     const { newsAtOnce, probeIntervalMs } = this.#context.config;
-    // Gives the suspect one more probe interval. If our accusation was lost, this confirmation can be our own suspicion
-    // coming back through a push/pull, and the suspect is only now hearing of it. G-87
+    // The first confirmation can shorten the timeout so much that it has already passed. The suspect then gets one more
+    // probe interval to refute. Our own accusation may have been lost, and the "confirmation" may be a peer that has
+    // just copied our suspicion in a push/pull. In that case the suspect is only now hearing of it. G-87
     if (newsAtOnce && suspicion.confirmations === 1 && suspicion.deadline <= now)
       suspicion.holdUntil(now + probeIntervalMs);
     this.#run(entry, suspicion);
@@ -116,7 +117,8 @@ export class Suspicions {
         return;
       }
       this.#run(entry, suspicion, at + config.suspicionMult * config.probeIntervalMs + RECHECK_MS);
-      // Either the suspect's full state contains its refutation, or our full state makes it refute.
+      // The suspect may be running, so a push/pull fetches its refutation. If it has refuted already, its full state
+      // says so. If not, our full state tells it of the suspicion, and it refutes then.
       emit({ type: 'pushPull', to: [entry.identity.address] });
     });
   }

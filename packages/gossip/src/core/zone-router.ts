@@ -8,8 +8,8 @@ export interface Route {
   /** Whether a member may be chosen, whatever its state. */
   allows(entry: MemberEntry): boolean;
   /**
-   * Whether a member is in this member's zone. Neighbours are chosen only among such members, so that they all agree on
-   * the order. Default: all members are. G-59
+   * Whether a member is in this member's zone. This member's neighbour (see `GossipTargets.choose`) is chosen only
+   * among such members, so each zone has a cycle of its own, on which its members agree. Default: all members are. G-59
    */
   readonly isNear?: (entry: MemberEntry) => boolean;
   /**
@@ -22,7 +22,10 @@ export interface Route {
 const EVERYBODY: Route = { allows: () => true, preferred: undefined };
 const NO_BYTES = new Uint8Array(0);
 
-/** Keeps gossip and push/pulls within a zone, except between bridges. Probes and joins are not routed. G-60 */
+/**
+ * Keeps gossip and push/pulls within this member's availability zone. Only *bridges*, the members that are configured
+ * with that role, also talk to the bridges of other zones. Probes and joins are not routed. G-60
+ */
 export class ZoneRouter {
   readonly #context: CoreContext;
   readonly #places = new WeakMap<Identity, ZoneRouting>();

@@ -32,8 +32,8 @@ export class PeerConnections {
     const { name, address, state, protocol } = event.member;
     if (name === this.#name) return;
     const isLive = state === 'alive' || state === 'suspect';
-    // A suspect with an open connection is only slow. It is not reported as lost, because the resulting join would send
-    // it a full state and slow it more.
+    // Tells `joining` of members that may have ended, so that it can redial a seed among them. A suspect with an open
+    // connection is left out: it is only slow, and the join would send it a full state and slow it further.
     const isSilent = event.type === 'suspected' && this.heardAt(address, name) === undefined;
     if (isSilent || event.type === 'left' || event.type === 'died')
       this.#joining?.onLost?.(address);

@@ -36,9 +36,10 @@ export async function seedIps(
 }
 
 /**
- * Extends the join entries of a member that found the ports from `first` on in use, and listens on the port `own`. If
- * no entry has the port `own`, another service may hold all the listed ports, and the member's peers then listen on
- * ports up to `own`. So each listed host is added with every port from `first` to `own`.
+ * Extends the join entries of a member that found the ports from `first` on in use, and so listens on the higher port
+ * `own`. Another service may hold the listed ports, in which case this member's peers have moved to higher ports too.
+ * So each host that is listed with one of the skipped ports is added with every port from `first` to `own`. If some
+ * entry already has the port `own`, nothing is added.
  */
 export function withSkippedPorts(
   entries: readonly string[],

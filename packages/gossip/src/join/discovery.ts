@@ -31,7 +31,10 @@ export class Discovery {
     return this.#seeds.lookUp({ timeoutMs: this.#nextLimitMs(), ...wait });
   }
 
-  /** A lookup that fails is repeated up to ten times. A lookup that hangs is repeated only if there is no other seed. K-35 */
+  /**
+   * Looks the seeds up. If a lookup fails, it is repeated up to ten times. If it times out, it is repeated only if no
+   * entry has yielded an address. K-35
+   */
   async withRetries(wait: WaitOptions, deadline?: AbortSignal): Promise<Resolution> {
     const backoff = new Backoff(LOOKUP_BACKOFF, this.#runtime.random);
     for (;;) {

@@ -18,7 +18,10 @@ export interface FirstJoinOptions {
   readonly members: () => readonly Member[];
   /** Whether an address is this member's. Default: no address is. */
   readonly isOwn?: (address: string) => boolean;
-  /** Joins a seed that is known as a member, with as few of the exchanges as its data needs. Default: each seed gets a full state. */
+  /**
+   * Joins a seed that this member already knows as a member. The function chooses among `exchanges`, and can thus avoid
+   * a full state if the seed's data equals ours. Default: each seed gets a full state.
+   */
   readonly joinKnownSeed?: ((seed: Member, exchanges: SeedExchanges) => Promise<void>) | undefined;
 }
 
@@ -41,8 +44,8 @@ export class FirstJoin {
   onAnswer({ isComplete, alive, stateBytes }: JoinAnswer): void {
     if (!isComplete) return;
     const known = new Set(this.#options.members().map(({ name }) => name));
-    // The answer is from another cluster if we know at most half of its members. Two clusters can have some members in
-    // common: the new members that are joining both.
+    // The answer counts as coming from another cluster if we know at most half of the members that it lists. Knowing a
+    // few of them proves nothing: other new members may have joined both clusters.
     const isOtherCluster = 2 * alive.filter((name) => known.has(name)).length <= alive.length;
     // If an earlier answer came from one cluster and this one from another, the seeds belong to two clusters. Each
     // member of either lacks the members and the data of the other, so from now on every seed gets a full state.

@@ -56,7 +56,8 @@ export async function keepJoined(
     members: () => created?.members() ?? [],
     unreachableAt: () => (memberlist.isReachable ? undefined : ownAddress()),
     isOwn: (address) => address === ownAddress(),
-    // A short wait for slow seeds is enough, because no store depends on their data.
+    // A memberlist without a store has no application data to copy from its seeds, so the start need not wait long for
+    // slow ones.
     slowSeedMs: ATTEMPT_DELAY_MS,
     minJoinBackoffMs: RETRY_MS,
     maxJoinBackoffMs: RETRY_MS,

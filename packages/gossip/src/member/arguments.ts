@@ -25,7 +25,8 @@ export function checkRecipient(where: string, to: unknown): void {
 
 /**
  * Checks the size of a reliable message, because receivers silently drop one that is too large. Throws if the receiver
- * is known to run this package. For other receivers it only warns, since older Go members have no limit.
+ * is known to run this package, which it signals with `PERSISTENT_PROTOCOL_MIN`. For other receivers it only warns,
+ * since older Go members have no limit.
  */
 export function checkReliableSize(to: Partial<Member>, { length }: Uint8Array, log: Logger): void {
   const limit = DEFAULT_WIRE_LIMITS.maxUserBytes;

@@ -62,8 +62,8 @@ export function openPacket(packet: Uint8Array, check: LabelCheck, keyring: Keyri
 }
 
 /**
- * Whether a packet that does not decode could be a frame. The frame's version byte does not settle that, because it
- * equals the type byte of a ping.
+ * Whether a packet that does not decode could be an encrypted frame. This is only a guess, because a frame's version
+ * byte (0 or 1) is also the type byte of a plain ping or indirect ping.
  */
 export function looksEncrypted(packet: Uint8Array, { label }: LabelCheck): boolean {
   const frame = packet.subarray(labelHeader(label).length);
@@ -114,7 +114,10 @@ export function openStreamMessage(
   throw new WireError('wrong_key', `stream: no key decrypts it; ${KEY_ADVICE}`);
 }
 
-/** The label that a sender has authenticated: the one in the header that it sent, or else ours. */
+/**
+ * The label that the sender must have passed to AES-GCM as additional authenticated data: the one in the label header
+ * that it sent, or ours if it sent no header.
+ */
 export function authenticatedLabel(header: Uint8Array, { label }: LabelCheck): Uint8Array {
   return labelOf(header.length > 0 ? header : labelHeader(label));
 }

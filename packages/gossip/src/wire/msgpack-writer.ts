@@ -20,7 +20,9 @@ export function keyBytes(key: string): Uint8Array {
   return Uint8Array.of(0xa0 | bytes.length, ...bytes);
 }
 
-/** The most bytes that a name can need, with its header. */
+/**
+ * The most bytes that a name can need: a msgpack header of 5 bytes, plus 3 bytes of UTF-8 for each UTF-16 code unit.
+ */
 export function nameBound(name: string): number {
   return 5 + name.length * 3;
 }

@@ -41,8 +41,8 @@ export type StreamProgress =
       readonly faults: readonly WireError[];
     }
   /**
-   * The message is invalid or incomplete. If `reply` is true, the sender should get an `error` message before the
-   * stream is closed.
+   * The message is invalid or incomplete. If `reply` is true, the receiver should send back an `error` message before
+   * the stream is closed.
    */
   | { readonly type: 'failed'; readonly error: WireError; readonly reply: boolean };
 
