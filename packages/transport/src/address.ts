@@ -19,7 +19,10 @@ export function parseAddress(text: string): Address | undefined {
   return host === undefined || Number(port) > 65_535 ? undefined : { host, port: Number(port) };
 }
 
-/** The sender of a packet that came from `remote`, and claims to come from `claimed`. */
+/**
+ * The `Sender` of a packet that came from `remote`, and whose header names `claimed` as its sender. The result is the
+ * claimed address. If its IP is not the one that the packet came from, that one is added as `source`.
+ */
 export function senderOf(claimed: Address, remote: Address): Sender {
   return claimed.host === remote.host ? claimed : { source: remote.host, ...claimed };
 }

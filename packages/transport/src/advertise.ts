@@ -63,8 +63,9 @@ export function isWildcard(bindAddress: string): boolean {
 }
 
 /**
- * IPv4 has 4 bytes if it comes from the bind address, and 16 otherwise. Peers compare the bytes, so the lengths must be
- * the same as in dskit.
+ * Returns the IP to advertise, as bytes. An IPv4 address has 4 bytes if it comes from the bind address, and is mapped
+ * to 16 bytes otherwise, exactly as in dskit. Peers compare addresses as bytes, so to them the other form of the same
+ * IP would be another address.
  */
 function chooseIp(input: AdvertiseInput): Uint8Array {
   if (input.advertiseAddress === '' && !isWildcard(input.bindAddress)) {
@@ -105,7 +106,8 @@ function detectIp({ interfaces, bindAddress, seeds = [] }: AdvertiseInput): Uint
     best(seeds.map((seed) => seed.ip)) ??
     best(seeds.map((seed) => seed.source ?? onLinkAddress(external, seed.ip))) ??
     usual ??
-    // The last two fallbacks, a container bridge and loopback, are reachable only from this machine and its containers.
+    // The last resorts: any interface, even a container bridge, and then loopback if all seeds are on loopback. Such
+    // addresses are reachable only from this machine and its containers.
     interfaceIp(interfaces, prefersIpv6) ??
     (seeds.every((seed) => isLoopback(seed.ip)) ? seeds[0]?.ip : undefined);
   if (ip !== undefined) return ip;

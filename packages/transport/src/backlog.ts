@@ -1,14 +1,15 @@
 import type { Runtime } from '@ml/runtime';
 
 /**
- * The least time between the starts of two counts. A count takes two extra turns of the event loop, which is too much
- * to spend on each packet.
+ * The least time between the starts of two measurements of the queue. A measurement makes the event loop run two extra
+ * turns (iterations), which is too much to spend on each packet.
  */
 const COUNT_INTERVAL_MS = 500;
 
 /**
- * Detects input that queues up in the kernel. In one turn of the event loop, libuv accepts one connection and reads 32
- * datagrams. Node.js cannot tell how many are left, but a turn that takes fewer shows that the queue is empty.
+ * Detects input that queues up in the kernel. In one turn (iteration) of the event loop, libuv accepts at most one
+ * connection and reads at most 32 datagrams. Node.js cannot tell how many are still waiting. But a turn that takes
+ * fewer than that maximum has emptied the queue, so a run of turns that take the maximum indicates a backlog.
  */
 export class Backlog {
   readonly #runtime: Runtime;

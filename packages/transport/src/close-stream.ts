@@ -1,7 +1,10 @@
 import type { Logger } from '@ml/runtime';
 import type { Stream } from './transport.ts';
 
-/** A lingering close ends when the peer has been silent for this long. */
+/**
+ * A *lingering close* stops writing, but keeps the socket open and discards input until the peer closes too (see
+ * `ClosableStream.close`). It ends early when the peer has been silent for this long.
+ */
 export const LINGER_IDLE_MS = 5000;
 /** A lingering close ends after this time even if the peer keeps sending. */
 export const LINGER_LIMIT_MS = 30_000;

@@ -17,7 +17,10 @@ interface Lookup {
 
 type Refusal = (why: string, cause?: unknown) => Error;
 
-/** The last label needs a letter, or a mistyped IP such as `10.0.1` would pass, and the system would complete it. */
+/**
+ * The last label of a host name must not be a number. Otherwise a mistyped IP such as `10.0.1` would pass as a name,
+ * and the system's resolver would expand it to an address (10.0.0.1).
+ */
 const HOST_NAME = /^(?:[\w-]{1,63}\.)*(?!\d+\.?$|0x)[\w-]{1,63}\.?$/;
 const MAX_NAME_LENGTH = 254;
 /** Longer than the two attempts of the system's resolver. A custom resolver may never answer. */
@@ -43,7 +46,8 @@ export async function resolveHostNames(given: Addresses, lookup: Lookup): Promis
   for (const host of given.bindAddresses) {
     const found = isHostName(host) ? await ipsOf(host, lookup, refusalOf('bind', host)) : [host];
     const ip = found.find((one) => own.includes(one)) ?? found[0] ?? host;
-    // A file and a flag may give the same address, and a second listener on it would find the port in use.
+    // Skips duplicates. The same address can be given twice, for example in a file and as a flag, and a second listener
+    // on it would find the port in use.
     const isSame = (other: string): boolean =>
       (canonicalIp(other) ?? other) === (canonicalIp(ip) ?? ip);
     if (!bindAddresses.some(isSame)) bindAddresses.push(ip);

@@ -3,8 +3,9 @@ import type { ConformanceCase } from './case.ts';
 import { expect, expectBytes, open, pattern } from './helpers.ts';
 
 /**
- * The number of packets that are sent at once. A transport may drop a packet that has to wait for a writer. dskit's
- * transport has three writers, so no packet of such a burst has to wait.
+ * The number of packets that are sent at once. A transport may drop a packet that has to wait for a free *writer*, a
+ * slot for one packet that is being sent. dskit's transport has three writers by default, so every packet of this burst
+ * must arrive.
  */
 const BURST = 3;
 const MAX_RESTS = 150;

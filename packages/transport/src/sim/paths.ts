@@ -28,7 +28,10 @@ export interface PathsOptions {
    * dskit.
    */
   readonly packetDialTimeoutMs?: number;
-  /** How long a stream survives a broken path. Default 15,000, as Go's keep-alive. */
+  /**
+   * How long a stream stays open while its path is cut, before it breaks. Default 15,000, the interval of TCP
+   * keep-alive probes in Go.
+   */
   readonly streamTimeoutMs?: number;
 }
 

@@ -8,9 +8,10 @@ import { Backlog } from '../backlog.ts';
 const SHED_INTERVAL_MS = 30_000;
 
 /**
- * The kernel's accept queue of a busy process. If peers open a connection for each packet, the queue never drains. A
- * full queue drops SYNs, and each packet then blocks one of a dskit peer's three writers for 2 s. So the waiting
- * connections are reset (load shedding) before the queue is full. T-54
+ * Watches the kernel's accept queue while this process is busy. If peers open a connection for each packet, that queue
+ * may never drain. Once it is full, the kernel ignores new connections, so a dskit peer's dial hangs until its timeout
+ * of 2 s. dskit sends only three packets at a time, so that also holds up its packets to other members. To prevent
+ * this, the waiting connections are reset (load shedding) before the queue is full. T-54
  */
 export class AcceptQueue {
   readonly #runtime: Runtime;
@@ -44,8 +45,8 @@ export class AcceptQueue {
     this.#accepted += 1;
     if (this.backlogSince !== undefined) {
       if (now - this.#windowStartedAt < SHED_INTERVAL_MS) return;
-      // Sheds only if most connections are packets. A backlog of streams comes from a burst of joins, and drains by
-      // itself.
+      // Resets the queue only if most of the recently accepted connections carried packets. If most were streams, the
+      // backlog comes from a burst of joins, and drains by itself.
       if (2 * this.#streams < this.#accepted) this.#shed();
     }
     this.#windowStartedAt = now;
@@ -54,8 +55,8 @@ export class AcceptQueue {
   }
 
   /**
-   * Records that an accepted connection has turned out to be a stream. Unlike a connection for packets, a stream has no
-   * fallback if it is reset.
+   * Records that an accepted connection has turned out to be a stream. Streams are counted because resetting them costs
+   * more: gossip repeats a lost packet, but a reset stream makes its exchange fail.
    */
   onStream(): void {
     this.#streams += 1;

@@ -33,8 +33,8 @@ const HTTP_BODY = 'This is the gossip port. Metrics and status pages are on the 
 
 /**
  * A joining member whose connections are refused sends these bytes to find out whether the seed is a member. Members
- * take them for an HTTP request and send {@link HTTP_ANSWER}. The NUL byte keeps a proxy from accepting them as HTTP,
- * because a proxy would rewrite the answer. T-25
+ * take them for an HTTP request and send {@link HTTP_ANSWER}. The NUL byte makes the request invalid HTTP, so that an
+ * HTTP proxy does not forward it and rewrite the member's answer. T-25
  */
 export const MEMBER_PROBE: Uint8Array = new TextEncoder().encode('OPTIONS \0\r\n\r\n');
 

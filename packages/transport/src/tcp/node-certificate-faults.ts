@@ -1,4 +1,5 @@
-// A module of its own, so that the package's public declarations compile without @types/node.
+// This function has a module of its own, apart from the TLS code whose types come from Node.js. That lets the package's
+// public type declarations compile without @types/node.
 import { faultsOf } from '../tls/node-tls-faults.ts';
 import { parseCredentials, readTlsFiles } from '../tls/node-tls-files.ts';
 import { type TcpTransportSettings, tcpTransportDefaults } from './options.ts';

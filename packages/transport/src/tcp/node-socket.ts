@@ -7,7 +7,11 @@ import type { Security } from '../tls/node-security.ts';
 import type { Address } from '../transport.ts';
 import type { SocketEvents, SocketFailure, TcpSocket } from './sockets.ts';
 
-/** How long a finished TLS connection waits for the session tickets of a blocked peer. A handshake has the same limit. */
+/**
+ * How long a TLS connection that has sent everything stays open to receive the server's session tickets (see
+ * `destroy`). They are late if the server's event loop is blocked. The value is the same as the time limit of a
+ * handshake.
+ */
 const TICKET_WAIT_MS = 10_000;
 /** Copied at load time, so that a test's fake timers cannot keep a connection from ending. */
 const afterIo: (run: () => void) => void = setNodeImmediate;
@@ -134,8 +138,8 @@ export class NodeTcpSocket implements TcpSocket {
       this.#events?.onEnd?.();
       return;
     }
-    // Checks again later, because even records that were written successfully count as unsent until this turn of the
-    // event loop ends.
+    // Checks again after this iteration of the event loop. Until then, Node.js counts even TLS records that were
+    // written successfully as unsent, so the first check can be a false alarm.
     afterIo(() => {
       if (this.#socket.destroyed || hasUnsendableRecords(this.#socket))
         this.#failure ??= { reason: 'broken', error: new StreamError('reset by the peer') };
@@ -176,8 +180,9 @@ export class NodeTcpSocket implements TcpSocket {
 }
 
 /**
- * Whether a TLS socket holds records for a connection that is gone. The kernel reports a reset only once. If the write
- * of the session tickets gets that error, Node.js drops the error, and the reader sees a normal end.
+ * Detects a reset that Node.js has hidden: a TLS socket still has records to write, but its connection is gone. The
+ * kernel reports a reset only once. If Node.js gets that error while it writes the session tickets, it drops the error,
+ * and the reader then sees a normal end.
  */
 function hasUnsendableRecords(socket: Socket): boolean {
   const handle = Reflect.get(socket, '_handle');

@@ -7,8 +7,8 @@ import type { ListenerEvents } from './sockets.ts';
 import { PACKET_TYPE } from './wire.ts';
 
 /**
- * dskit writes a packet in three parts and closes. Most packets have arrived completely this long after their
- * connection was accepted.
+ * How long to wait after accepting a connection before reading it. dskit sends a packet with three writes and then
+ * closes the connection, and most packets have arrived completely after this time.
  */
 const ARRIVAL_MS = 2;
 const MAX_BYTES = 256 * 1024;
@@ -25,9 +25,9 @@ interface Handle {
 let scratch: Uint8Array | undefined;
 
 /**
- * Reads a packet that has arrived whole straight from its descriptor. A `net.Socket` for each packet would take a fifth
- * of the CPU time of a member whose peers run dskit. Every other connection becomes a socket as usual. If the server
- * lacks Node's TCP handle, all connections do.
+ * If an accepted connection already holds a whole packet, reads it straight from the file descriptor, without creating
+ * a socket object. A `net.Socket` for each packet would take a fifth of the CPU time of a member whose peers run dskit.
+ * Every other connection becomes a socket as usual. If the server lacks Node's TCP handle, all connections do.
  */
 export function readWholePackets(server: Server, events: ListenerEvents): void {
   const listener: Handle | undefined = Reflect.get(server, '_handle');

@@ -1,7 +1,10 @@
 import type { Runtime, Timer } from '@ml/runtime';
 import type { TcpTransportSettings } from './options.ts';
 
-/** A write that takes longer is stalled, and gives its writer back. */
+/**
+ * A write that takes longer than this counts as stalled. It goes on, but no longer occupies one of the shared writers
+ * (see {@link Writers}).
+ */
 const STALL_MS = 50;
 /** The most stalled writes, to all peers together. Each holds a socket until its timeout. */
 const MAX_STALLED = 1024;
@@ -169,7 +172,9 @@ export class Writers {
 
   /**
    * Drops a packet that has waited too long for a writer, with one exception. When many peers stop responding at once,
-   * a packet can spend its whole wait behind the first stalled write to each of them. Such a packet is still sent.
+   * the first write to each of them occupies a shared writer until it counts as stalled. A packet can spend its whole
+   * wait behind those writes. So if a write has stalled during its wait, the packet is sent anyway, without a shared
+   * writer.
    */
   #timedOut(waiting: Waiting): void {
     const { write, peer, since } = waiting;

@@ -34,11 +34,15 @@ export function faultsOf(
   ];
 }
 
-/** Whether peers with credentials like ours can prove who they are when they dial. */
+/**
+ * Whether we can require client certificates, judged by our own credentials: true if a peer with the same kind of
+ * certificate would pass that check when it dials us.
+ */
 export function canVerifyClients(credentials: Credentials, settings: TlsSettings): boolean {
   if (settings.tlsCaPath === '') return false;
   const faults = refusals(credentials, { ...settings, requireClientCertificate: true });
-  // Members that skip verification can work together with certificates that the CA has not issued.
+  // Client certificates cannot be required if ours lacks the usage `clientAuth`. Nor can they if our CA has not issued
+  // it and `tlsInsecureSkipVerify` is set: such a cluster works only because nobody verifies certificates.
   return !faults.some(
     ({ type }) => type === 'clientAuth' || (type === 'untrusted' && settings.tlsInsecureSkipVerify),
   );

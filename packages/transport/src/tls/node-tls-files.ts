@@ -109,8 +109,8 @@ function parseKey(text: string, file: string): KeyObject {
 }
 
 /**
- * Leaves out expired intermediates of a trusted root. OpenSSL would prefer an expired intermediate to the renewed one
- * that a peer sends.
+ * The PEM text of the CAs to trust. An expired intermediate CA is left out if its issuer is in the bundle too. OpenSSL
+ * would otherwise prefer that expired certificate to the renewed one that a peer sends, and fail the handshake.
  */
 function trustAnchors({ blocks }: Bundle): string {
   const isObsolete = (cert: X509Certificate): boolean =>

@@ -15,7 +15,9 @@ export function hasName(cert: X509Certificate, name: string): boolean {
   const host = sniOf(name);
   // For these names, checkHost() would throw in the middle of a handshake.
   if (host === '' || host.includes('\0')) return false;
-  // The wildcard is also compared literally: unlike Go, OpenSSL does not expand `*.internal`, or match an underscore.
+  // Tries three forms of the name: as it is, with a final dot, and with `*` for its first label. The last form matches
+  // a wildcard certificate literally. It is needed because OpenSSL, unlike Go, does not apply a wildcard such as
+  // `*.internal`, or apply one to a label with an underscore.
   return [host, `${host}.`, host.replace(/^[^.]+\./, '*.')].some(
     (form) => cert.checkHost(form, { subject: 'never' }) !== undefined,
   );

@@ -13,8 +13,9 @@ interface Session {
   readonly ticket: Buffer;
   readonly expiresAt: number;
   /**
-   * The secure context in which the session was created. Each change of certificate or CAs makes a new context. Without
-   * comparing contexts, a session would outlive a removed CA.
+   * The secure context in which the session was created. Each change of our certificate or CAs makes a new context, and
+   * a session is resumed only in its own. Resuming checks no certificates, so otherwise a peer could stay trusted after
+   * its CA was removed.
    */
   readonly context: ConnectionOptions['secureContext'];
 }

@@ -1,4 +1,5 @@
-// OpenSSL verifies handshakes. These functions follow signatures only, for our own files and for established connections.
+// OpenSSL verifies handshakes. The functions in this file check only the signatures along a certificate chain. They are
+// used where there is no handshake: for our own files, and for connections that are already established.
 import { X509Certificate } from 'node:crypto';
 import type { DetailedPeerCertificate, TLSSocket } from 'node:tls';
 

@@ -2,13 +2,17 @@
 export interface SecretText {
   readonly entries: readonly string[];
   /**
-   * The parts of comments that release 0.1.0 took for entries. They authenticate nobody. They are kept because that
-   * release used them as keys to seal the maps that it stored.
+   * The comments in the option's text, split at commas like entries. They authenticate nobody. Release 0.1.0 mistook
+   * them for entries and used them as keys to encrypt the maps that it stored, so they are kept to open those maps.
    */
   readonly comments: readonly string[];
 }
 
-/** 128 bits in hexadecimal. A shorter secret is unsafe: any client gets the public key, and can test guesses offline. */
+/**
+ * The shortest secret: 32 characters, which are 128 bits in hexadecimal. The member's key pair is derived from the
+ * secret, and any client gets the public key in a handshake. An attacker could thus test guesses of a short secret
+ * offline.
+ */
 const MIN_LENGTH = 32;
 const MAX_LENGTH = 1024;
 const MIN_DISTINCT_CHARACTERS = 8;
@@ -21,10 +25,12 @@ const WORD = /^(?:[A-Z]?[a-z]+|[A-Z]+|\d+)$/;
 const MIN_WORDS = 3;
 
 /**
- * Splits the option `secret` at commas and line breaks, and takes out the comments. A comment runs to the end of its line.
+ * Splits the option `secret` at commas and line breaks, and takes out the comments. A comment runs to the end of its
+ * line.
  *
- * Generated passwords can begin with a comment marker too. So unless a space follows the marker, an entry is a comment only if
- * it does not look generated and there is another entry to use.
+ * A comment begins with a marker such as `#` or `//`, but a generated password can begin with one too. So a marker that
+ * is followed by a space always starts a comment. Without the space, the text is a comment only if it does not look
+ * generated and is not the option's only entry.
  */
 export function parseSecret(secret: string | readonly string[]): SecretText {
   const lines = [secret].flat().flatMap((text) => text.trim().split(/,?\s*\n\s*/));
@@ -55,10 +61,10 @@ export function weaknessOf(entry: string): string | undefined {
   return isRepetitive ? 'is repetitive and easy to guess' : undefined;
 }
 
-/** A warning if the author of an entry may have meant a comment by some of it. */
+/** A warning if a part of an entry looks like a comment, but is used as part of the secret. Undefined otherwise. */
 export function ambiguityOf(entries: readonly string[]): string | undefined {
-  // Only a warning: cutting such a comment off would change the secret, and split a cluster in the middle of an
-  // upgrade.
+  // This is only a warning. Members of earlier releases include such a comment in the secret, so cutting it off would
+  // give this member another secret, and split the cluster during an upgrade.
   if (entries.some((entry) => TRAILING_COMMENT.test(entry))) {
     return 'a comment on the line of a secret is part of that secret: rotate to one that has its line to itself';
   }

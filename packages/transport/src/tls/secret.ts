@@ -2,8 +2,8 @@ import { parseSecret, weaknessOf } from './secret-text.ts';
 
 /**
  * The entry that stands for "no secret". It is used alone in a cluster that is open on purpose, or in a list while an
- * open cluster moves to a secret. An open cluster seals its stored maps with this word, so the word is part of their
- * format.
+ * open cluster moves to a secret. A cluster without a secret uses this word as the key for the maps that it stores, so
+ * changing the word would make them unreadable.
  */
 export const PLAINTEXT = 'plaintext';
 
@@ -43,8 +43,8 @@ export function secretFault(secret: unknown): string | undefined {
 const MIN_HIDDEN_LENGTH = 22;
 
 /**
- * The text with asterisks in place of each entry of `secret`, which need not have been validated. An entry that is only
- * part of a longer host name is not replaced, or that name would no longer resolve.
+ * The text with asterisks in place of each entry of `secret`, which need not have been validated. An entry is not
+ * replaced where it is only a part of a longer host name, because the masked name would no longer resolve.
  */
 export function hideSecret(text: string, secret: unknown): string {
   return secretEntries([secret].flat().filter((entry) => typeof entry === 'string'))

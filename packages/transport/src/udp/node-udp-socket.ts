@@ -42,7 +42,10 @@ export function bindUdp(wanted: Address, events: DatagramEvents): Promise<Datagr
   });
 }
 
-/** The send buffer matters too: datagrams for a neighbour that does not answer ARP wait in it. */
+/**
+ * Enlarges the receive and send buffers. The send buffer matters too: datagrams for an unreachable host on the local
+ * network stay in it while the kernel waits for an ARP reply.
+ */
 function enlargeBuffers(socket: Socket): void {
   for (let bytes = BUFFER_BYTES; bytes >= MIN_BUFFER_BYTES; bytes /= 2) {
     try {

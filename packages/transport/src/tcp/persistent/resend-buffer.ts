@@ -1,8 +1,8 @@
 import { type Frame, INDEX_BYTES, MAX_BODY_BYTES } from './frames.ts';
 
 /**
- * An older packet is not resent: its content may be stale, and an observer (a read-only member) must not bring stale
- * data into a cluster. K-65
+ * A packet older than this is not resent, because its content may be stale. That matters most for an observer, a member
+ * that only watches a cluster: it must not bring old data back into the cluster. K-65
  */
 const MAX_AGE_MS = 3000;
 const MAX_PACKETS = 4096;
