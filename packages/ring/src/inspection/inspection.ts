@@ -91,8 +91,8 @@ export class RingInspection {
       ...noMetrics,
       gauge: (spec) => {
         const gauge = inner.gauge(spec);
-        // Clears the gauge when the ring is gone, or its series would stay. Other rings that share the gauge set their
-        // series again at each scrape.
+        // Clears the gauge when this ring is gone, or its series would be exported forever. That also clears the series
+        // of other rings that share the gauge, which is harmless: they set theirs again at each scrape.
         signal.addEventListener('abort', () => gauge.reset(), { once: true });
         return gauge;
       },
@@ -211,7 +211,10 @@ export class RingInspection {
     return walkOf(this.#view, this.#flags(nowUnixMs), key);
   }
 
-  /** The healthy replicas of a key by position, in the order of the ring, and how many a write needs. */
+  /**
+   * The positions in {@link instances} of a key's healthy replicas, in the order of the ring, and how many a write
+   * needs.
+   */
   writersOf(
     key: number,
     nowUnixMs: number,

@@ -5,8 +5,9 @@ import { HEARTBEATS_PER_TIMEOUT } from '../lookup/heartbeat-pace.ts';
 import type { RingConfig } from '../reader/ring.ts';
 
 /**
- * The defaults of the `-ring.*` flags: how a ring is read, and how an instance is kept in it. As those of dskit's
- * lifecycler, except the replication factor of 1. R-50
+ * The defaults of the `-ring.*` flags: how a ring is read, and how an instance is kept in it. They equal the defaults
+ * of dskit's lifecycler, the component that keeps an instance in a ring. Only the replication factor differs: ours is
+ * 1. R-50
  */
 export const RING_DEFAULTS: RingConfig & LifecyclerConfig = {
   replicationFactor: 1,

@@ -81,7 +81,10 @@ export class ForeignRingGuard {
   readonly #own: Identity;
   readonly #runtime: Runtime;
   readonly #members: Gossip | undefined;
-  /** As `#members`, but set only if this member itself publishes the metadata by which our members recognise each other. */
+  /**
+   * The same object as `#members`, but undefined if this member does not publish the gossip metadata by which programs
+   * of this project recognise each other (see `peerOf`).
+   */
   readonly #gossip: Gossip | undefined;
   /**
    * The ring entries that are known to come from our own programs, by id. They are remembered because gossip forgets a
@@ -117,9 +120,9 @@ export class ForeignRingGuard {
     let clearedVersion: number | undefined;
     for await (const { topologyVersion } of this.#ring.changes()) {
       if (topologyVersion === clearedVersion) continue;
-      // Once no instance is suspected of belonging to a Grafana product, the ring is checked again only when its
-      // topology changes. But `#find()` accepts some instances only until their next heartbeat. While there is such an
-      // instance, every change is checked.
+      // If no instance is suspected of belonging to a Grafana product, the check is skipped until the ring's topology
+      // changes. The exception is an instance that `#find()` has accepted as ours only until its next heartbeat. A
+      // heartbeat does not change the topology, so while there is such an instance, every change is checked.
       const isClear =
         this.#suspects().length === 0 &&
         [...this.#ours.values()].every(({ untilUnixS }) => untilUnixS === Number.POSITIVE_INFINITY);
@@ -160,8 +163,9 @@ export class ForeignRingGuard {
     for (const one of suspects) {
       const { id, addr, heartbeatUnixS } = one;
       if (ours.has(id)) this.#ours.set(id, { addr, untilUnixS: Number.POSITIVE_INFINITY });
-      // All gossip members are ours, so no Grafana product runs in this cluster. The entry is accepted only until its
-      // next heartbeat, in case a product was merely unreachable.
+      // All gossip members are programs of this project, so this entry is probably ours too. It is accepted only until
+      // its next heartbeat: a new heartbeat from an unknown writer may come from a Grafana product that was merely
+      // unreachable.
       else if (hasOnlyOurs && signsOf(one, own) === 0) {
         this.#ours.set(id, { addr, untilUnixS: heartbeatUnixS });
       }

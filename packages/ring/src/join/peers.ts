@@ -11,7 +11,10 @@ export interface Peer {
 
 const JOIN_CLUSTER = 0xc1;
 const ML_SERVER = 0x5b;
-/** In the metadata of ml-server, the ring's key and the instance id follow this many settings. */
+/**
+ * The metadata of ml-server is a JSON array. It starts with this many settings, which are followed by the ring's key
+ * and the instance id.
+ */
 const SETTINGS = 8;
 const RANDOM_SUFFIX = /-[0-9a-f]{8}$/;
 

@@ -161,9 +161,9 @@ function decide(
   const expired = instances.filter(
     (one) => (heartbeats.overdueMs(one) ?? 0) >= holdTimeouts * heartbeatTimeoutMs,
   );
-  // These instances have been held back for `holdTimeouts`, and are now forgotten anyway, unless our clock is ahead.
-  // They may be alive behind a partition. Their tombstones would carry our clock's time, and so would win the merge
-  // against their heartbeats when the partition heals.
+  // The `expired` instances have been held back for `holdTimeouts`, and are now forgotten anyway. The exception is if
+  // our clock is ahead. The instances may be alive behind a partition, and their tombstones would carry our clock's
+  // time. When the partition heals, those tombstones would win the merge against their heartbeats, and keep them out.
   if (expired.length > 0 && !heartbeats.isOwnClockAhead) {
     return { type: 'forgotten', unixMs: nowUnixMs, dryRun, instances: expired };
   }

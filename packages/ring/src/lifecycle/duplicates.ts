@@ -9,14 +9,16 @@ const QUIET_PERIODS = 1.5;
 /** This many heartbeats prove that another process runs. Fewer may be late messages from before our own restart. */
 const PROOF_HEARTBEATS = 3;
 /**
- * An extra wait before this process takes over an entry that another process with our id has written. The other process
- * does not know of this one until this one writes the entry. Until then it sends its heartbeats in heartbeat vectors
- * (compact batches of heartbeats), which arrive later than broadcasts.
+ * A process that finds its id in the ring at another address waits for heartbeats of that entry before it takes the
+ * entry over. This much is added to the wait, because those heartbeats may travel slowly. Their writer does not know of
+ * this process yet, so it still batches them with those of other instances (heartbeat vectors) instead of broadcasting
+ * them at once.
  */
 const VECTOR_MARGIN_MS = 1000;
 /**
- * An entry whose heartbeat is older than this gets no {@link VECTOR_MARGIN_MS}. Otherwise the entry would expire just
- * before the takeover, and its keys would move twice.
+ * {@link VECTOR_MARGIN_MS} is not added if the entry's heartbeat is already older than this. The longer wait could let
+ * the heartbeat expire just before the takeover, so that the instance's keys would move to other instances and then
+ * back.
  */
 const MARGIN_AGE_MS = 5000;
 /**
@@ -45,7 +47,11 @@ interface Duplicate {
  * until the entry gets no more heartbeats. So an entry that a crash has left behind is soon taken over. R-51
  */
 export class DuplicateWatch {
-  /** How long an entry that was found at the start must stay without heartbeats. */
+  /**
+   * How long another process with our id must send no heartbeat before it counts as gone, so that this process may take
+   * its ring entry over. It is {@link QUIET_PERIODS} heartbeat periods. `see()` doubles it for a process that has
+   * already been seen to send a heartbeat.
+   */
   readonly #quietMs: number;
   readonly #registersAtOnce: boolean;
   readonly #name: string;
@@ -81,8 +87,8 @@ export class DuplicateWatch {
   }
 
   /**
-   * Whether another process has just written the entry. That process takes the entry over unless our next heartbeats
-   * reach it without delay.
+   * Whether another process with our id has recently written the entry. Our heartbeats must then be broadcast instead
+   * of batched: if they reached that process late, it would conclude that we have gone, and take the entry over.
    */
   get isContested(): boolean {
     return this.#runtime.clock.now() - this.#contestedAt < 2 * this.#quietMs;
@@ -137,7 +143,8 @@ export class DuplicateWatch {
     const now = this.#runtime.clock.now();
     if (entry !== undefined && entry.addr !== own.addr) this.#count(entry, own);
     for (const [addr, { silentSince, heartbeats }] of this.#others) {
-      // A duplicate that has already sent a heartbeat gets twice the time, since its next heartbeat may only be late.
+      // A duplicate from which a heartbeat has arrived is known to have been running, so it must be silent twice as
+      // long before it counts as gone. Its next heartbeat may only be late.
       const limitMs = heartbeats > 0 && entry !== undefined ? 2 * this.#quietMs : this.#quietMs;
       const hasLeft = entry === undefined && heartbeats >= PROOF_HEARTBEATS;
       if (hasLeft || now - silentSince >= limitMs + this.#behindMs()) this.#others.delete(addr);
@@ -161,17 +168,18 @@ export class DuplicateWatch {
     const isTie = entry.heartbeatUnixS === own.heartbeatUnixS;
     if ((isTie && this.#isStandby) || !this.#count(entry, own)) return false;
     if (!isTie) {
-      // With a long heartbeat period, a second process with our id overwrites our entry as soon as it starts. Until it
-      // sees a heartbeat of ours, it takes the entry for its own, and would remove it when it stops. So ask for a
-      // heartbeat now, both after that process's first write and after such a removal.
+      // With a long heartbeat period (`LONG_PERIOD_MS`), a second process with our id overwrites our entry as soon as
+      // it starts. Until it sees a heartbeat of ours, it takes the entry for its own, and removes it when it stops. So
+      // a heartbeat is requested at once in two cases: after that process's first write, so that it learns of us, and
+      // after it has removed the entry, to restore it.
       const heartbeats = this.#others.get(entry.addr)?.heartbeats;
       const isNews = heartbeats === 1 || entry.state === 'LEFT';
       return this.#registersAtOnce && isNews && own.state === 'ACTIVE';
     }
     if (isOlder(own, entry)) return true;
-    // This process is the younger of the two. Normally it gives way only after `PROOF_HEARTBEATS` heartbeats of the
-    // other. If it has only just claimed the entry, it gives way at once: it has no work yet that a false alarm would
-    // interrupt.
+    // This process has registered later than the other, so it is the one that must become a standby. Normally it waits
+    // for `PROOF_HEARTBEATS` heartbeats of the other. If it has only just claimed the entry, it becomes a standby at
+    // once, because it has no work yet that a false alarm would interrupt.
     if (this.#runtime.clock.now() - this.#claimedAt < this.#quietMs) this.#isStandby = true;
     return false;
   }

@@ -15,8 +15,8 @@ export async function runFlush(
 ): Promise<void> {
   if (!flush) return;
   const what = `the flush of ring ${JSON.stringify(name)}`;
-  // If the store has stopped already, that does not abort the flush. A program that closes its ring after its store
-  // still gets its `flush` called.
+  // Normally the flush is aborted when the store stops. If the store had stopped before this call, its signal is
+  // ignored, so that a program which closes its ring after its store still gets its `flush` run.
   const stop = stopped.aborted ? undefined : stopped;
   using limit = timeoutSignal(runtime, {
     limitMs: flushTimeoutMs ?? DEFAULT_TIMEOUT_MS,

@@ -4,8 +4,9 @@ import { RingDesc } from '../model/desc.ts';
 import type { InstanceDesc } from '../model/instance.ts';
 
 /**
- * {@link Resurrections} sees the ring only at our own heartbeats, and so can miss the last heartbeats of an instance
- * that is then removed. Those are assumed to be at most this many seconds later than the last one that it saw.
+ * {@link Resurrections} sees the ring only at our own heartbeats, so it may have missed the last heartbeats of an
+ * instance that is then removed. It assumes that those were at most this many seconds later than the last one that it
+ * saw.
  */
 const UNSEEN_S = 60;
 
@@ -19,8 +20,9 @@ interface Removed {
  * Finds entries that have come back after their tombstones expired. A member that was frozen or cut off for longer than
  * tombstones last still has the entries of instances that have left, and its peers merge them as new ones. R-95
  *
- * The age of a heartbeat cannot identify such an entry: the instance's clock may be behind, and a ring with data keeps
- * the entries of instances that are away. So this class remembers the entries that it has seen removed.
+ * An old heartbeat does not prove that an entry has come back: the instance's clock may be behind, and some rings keep
+ * the entries of instances that are down on purpose. So this class remembers the entries that it has seen removed, and
+ * recognises them when they reappear.
  */
 export class Resurrections {
   readonly #removed = new BoundedMap<string, Removed>(DEFAULT_MAX_INSTANCES);
@@ -35,9 +37,10 @@ export class Resurrections {
     }
     for (const { id, registeredUnixS, heartbeatUnixS } of this.#last.instances) {
       if (ring.has(id)) continue;
-      // If the entry comes back with a heartbeat up to this time, it is an old copy. The tombstone's time alone would
-      // be too late a limit: it would also cover the new heartbeats of a running instance whose clock is behind.
-      // Without a tombstone, `leftUnixS()` is 0, and nothing is remembered.
+      // Computes the latest heartbeat that a stale copy of this entry can have. The tombstone's time is one bound. But
+      // it was set by the remover's clock, so it could also cover new heartbeats of a running instance whose clock is
+      // behind. Hence the second bound, from the last heartbeat that we saw. If there is no tombstone, `leftUnixS()` is
+      // 0, and nothing is remembered.
       const untilUnixS = Math.min(ring.leftUnixS(id), heartbeatUnixS + UNSEEN_S);
       if (untilUnixS > 0) this.#removed.set(id, { registeredUnixS, untilUnixS });
     }

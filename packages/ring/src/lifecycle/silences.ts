@@ -19,9 +19,9 @@ interface SilencesOptions {
  * How long each instance has been silent. This counts from when we first saw its latest heartbeat, on the monotonic
  * clock, so wrong clocks do not matter.
  *
- * If we have seen only one heartbeat of an instance, and no further one for a whole timeout, the age that the heartbeat
- * already had when we saw it is added to the silence. Otherwise processes that run only for a short time would never
- * forget an instance.
+ * There is one exception. If an instance has sent nothing for a whole timeout after the first heartbeat that we saw,
+ * that heartbeat's age at the time is added to the silence. Without this, every restart would reset the count, and
+ * processes that run only briefly would never forget a dead instance.
  */
 export class Silences {
   readonly #options: SilencesOptions;

@@ -8,9 +8,13 @@ const MIN_DELAY_MS = 1000;
 
 /**
  * How long a heartbeat may take to reach all members when it travels in heartbeat vectors (compact batches of
- * heartbeats). The heartbeat timeout must cover one period plus twice this delay, because a network fault slows vectors
- * down until their fan-out has grown. The delay must also stay below `maxHeartbeatBehindMs`, or it would look like a
- * clock that is behind. Warns if the settings leave too little time for vectors. R-38, K-81
+ * heartbeats). Two limits apply, and the result is the smaller:
+ * - The heartbeat timeout must cover one period plus twice this delay. The factor of two is for network faults, during
+ *   which vectors spread more slowly until members send them to more peers.
+ * - The delay must stay below `maxHeartbeatBehindMs`, or a late heartbeat would look like one from a clock that is
+ *   behind.
+ *
+ * Warns if the settings leave too little time for vectors. R-38, K-81
  */
 export function vectorDelayMs(
   ring: string,

@@ -32,7 +32,10 @@ interface WithArrivals {
   readonly arrivals?: SeenHeartbeats | undefined;
   /** Replaces the configured timeout. */
   readonly pace?: HeartbeatPace | undefined;
-  /** As `HeartbeatClock.ignoredStepMs`. */
+  /**
+   * The size of a recent forward step of our wall clock that is still being ignored, or 0. See
+   * `HeartbeatClock.ignoredStepMs`.
+   */
   readonly ignoredStepMs?: () => number;
 }
 
@@ -75,10 +78,10 @@ export class Freshness {
     const isSkewed = (instance: InstanceDesc): boolean =>
       this.isAhead(instance, nowUnixMs) || this.#isBehind(instance, nowUnixMs, before);
     if (hasSameTimeout && this.#skewed.size === 0 && !changed.some(isSkewed)) return this;
-    // The age of a heartbeat whose timestamp we do not trust. The first heartbeat that we see of an instance can be of
-    // any age, and counts as half a timeout old. If it counted as new, a process that has just started would keep a
-    // crashed instance healthy for twice as long as its peers do. Half the timeout is enough for a running instance to
-    // send its next heartbeat.
+    // The age of a heartbeat whose timestamp we do not trust, counted from its arrival. The first heartbeat that we see
+    // of an instance may have been in the ring for any time, so it is assumed to be half a timeout old. Taking it as
+    // new would let a process that has just started keep a crashed instance healthy for up to twice as long as its
+    // peers do. The remaining half is enough for a running instance to send its next heartbeat.
     const ageMs = (id: string): number =>
       arrivals && before.get(id) === undefined
         ? heartbeatTimeoutMs / 2
@@ -101,7 +104,10 @@ export class Freshness {
     return new Freshness(options, skewed);
   }
 
-  /** Whether each unchanged instance still has the same expiry time. A step of our clock can change that time. */
+  /**
+   * Whether the heartbeat of every instance outside `changed` expires at the same time as it did in `before`. That is
+   * not so if the timeout has changed, or if a step of our clock has reset when a heartbeat was first seen.
+   */
   keeps(before: Freshness, changed: readonly InstanceDesc[]): boolean {
     if (!Object.is(this.timeoutMs, before.timeoutMs)) return false;
     for (const [id, skewed] of this.#skewed)
@@ -146,8 +152,10 @@ export class Freshness {
     if (heartbeatUnixS * 1000 >= nowUnixMs - maxHeartbeatBehindMs) return false;
     const last = before.get(id);
     if (last !== undefined) return heartbeatUnixS > last.heartbeatUnixS;
-    // An old first heartbeat usually belongs to a crashed instance. But if our wall clock has just stepped forward, a running
-    // instance looks behind by that step. Count its heartbeat from its arrival, so that it stays healthy until the next one.
+    // This is the first heartbeat that we see of the instance, and it is old. Usually that means that the instance has
+    // crashed, so the timestamp is trusted. But if our wall clock has just stepped forward, a running instance looks
+    // old by that step too. If the step explains the age, the heartbeat counts from its arrival instead, which keeps
+    // the instance healthy until its next one.
     const stepMs = this.#options.ignoredStepMs?.() ?? 0;
     return heartbeatUnixS * 1000 >= nowUnixMs - stepMs - maxHeartbeatBehindMs;
   }

@@ -1,9 +1,9 @@
 import type { Clock } from '@ml/runtime';
 
 /**
- * While this process lags in reading gossip, new heartbeats wait unread, so the clock that measures their age is held back.
- * That delays the detection of a crash. So a lag of up to this fraction of the heartbeat timeout, for which the timeout has
- * room, does not hold the clock back.
+ * The lag that {@link HeartbeatClock} ignores, as a fraction of the heartbeat timeout. Holding the clock back delays
+ * the detection of a crash, so it is done only for the lag beyond this. A lag this small does not make a running
+ * instance's heartbeat expire.
  */
 const TOLERATED_SHARE = 1 / 4;
 /**
@@ -63,8 +63,8 @@ export class HeartbeatClock implements Clock {
       this.#step = { ms: stepMs, until: this.#readAt + this.#stepHoldMs };
     const lagMs = Math.min(MAX_HOLD_MS, Math.ceil(this.#behindMs() - this.#toleratedMs));
     const holdMs = Math.max(lagMs, now < this.#step.until ? this.#step.ms : 0);
-    // This clock can stand still but never goes back by itself. Otherwise a crashed instance would become healthy again
-    // when a lag spike begins.
+    // The hold-back may grow only as fast as real time passes, so this clock can stand still, but a hold-back never
+    // turns it back. Otherwise an expired heartbeat would become fresh again when a lag spike begins.
     const standstillMs = this.#heldMs + nowUnixMs - this.#readAtUnixMs;
     this.#heldMs = Math.max(0, Math.min(holdMs, standstillMs));
     this.#readAtUnixMs = nowUnixMs;

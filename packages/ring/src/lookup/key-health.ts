@@ -25,7 +25,8 @@ export interface KeyHealth {
 }
 
 /**
- * Looks at every range of keys between two tokens. 38 400 tokens take about a millisecond.
+ * Computes the {@link KeyHealth} of a ring, by looking up the replicas of each range of keys between two tokens. That
+ * takes about a millisecond for 300 instances with 128 tokens each.
  * @param flags which instances are usable, by position.
  */
 export function keyHealthOf(view: RingView, flags: Uint8Array): KeyHealth {
@@ -61,7 +62,8 @@ export function keyHealthOf(view: RingView, flags: Uint8Array): KeyHealth {
       if (healthy >= needed && healthy - (healthyInZone[zone] ?? 0) < needed) {
         add(lostWithoutZone, zone, share);
       }
-      // Each zone counts once, and starts at 0 for the next range.
+      // Resets the zone's count, so that another replica in the same zone does not add this range again, and the next
+      // range starts at 0.
       healthyInZone[zone] = 0;
     }
   }

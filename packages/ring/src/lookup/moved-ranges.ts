@@ -1,6 +1,9 @@
 import { TOKEN_SPACE } from '../model/tokens.ts';
 
-/** The owners of a ring by range. Range i holds the keys from token i - 1 to just below token i, and the last one the rest. */
+/**
+ * The owners of a ring by range. Range `i` holds the keys from `tokens[i - 1]` up to, but not including, `tokens[i]`.
+ * Range 0 starts at key 0, and the last range holds the keys from the last token on.
+ */
 export interface RangeOwners {
   readonly tokens: Uint32Array;
   /** The id of the owner; `undefined` if the range has none. */

@@ -54,8 +54,9 @@ export function healthOf(
 }
 
 /**
- * The health after some instances were replaced, `undefined` if any of them became more or less healthy. Most changes
- * are single heartbeats. In a ring of 1000 instances, this shortcut makes such a change cost 4 µs instead of 19.
+ * Updates `health` for a new version of the ring in which only the entries at the positions `replaced` differ. Returns
+ * `undefined` if the flags of any of them have changed, and the caller must then recompute everything. Most changes are
+ * single heartbeats, which this shortcut handles in 4 µs instead of 19 in a ring of 1000 instances.
  */
 export function healthAfter(
   health: OperationHealth,

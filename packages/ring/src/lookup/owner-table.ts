@@ -8,13 +8,18 @@ import { ownersFrom } from './walk.ts';
 
 /** Stored instead of an instance's position if a range has no owner. */
 const NOBODY = -1;
-/** Added to each position in the table, so that 0 means "not computed". */
+/**
+ * Added to each position that is stored in the table. It turns {@link NOBODY} into 1, which leaves 0 to mean "not
+ * computed yet".
+ */
 const OFFSET = 2;
 
 /**
- * If a key's own replicas yield no owner, the lookup is expanded to all instances. This is the outcome, which is the
- * same for all keys. `refused`: the strategy does not allow that, or too few instances are healthy. `readOnly`: all
- * healthy instances are read-only. `writable`: some healthy instance is not read-only.
+ * Whether a key whose own replicas yield no owner can fall back to the other instances of the ring. The answer is the
+ * same for all keys:
+ * - `refused`: no, because the strategy does not allow it or too few instances are healthy.
+ * - `readOnly`: it may, but all healthy instances are read-only.
+ * - `writable`: yes, and some healthy instance is not read-only.
  */
 type Expansion = 'refused' | 'readOnly' | 'writable';
 
@@ -117,9 +122,9 @@ export class OwnerTable implements RangeOwners {
     this.#expansion ??= this.#expand();
     if (this.#expansion === 'refused') return NOBODY;
     if (this.#expansion === 'readOnly') {
-      // Looks the key up again in a ring without the read-only instances. That can find an owner although all healthy
-      // token owners are read-only: a token that two instances claim goes to the other one once the read-only one is
-      // gone.
+      // All healthy instances that own tokens are read-only, so the key is looked up again in a ring without the
+      // read-only ones. That can still find an owner in one case: a writable instance claims the same token as a
+      // read-only one, and gets that token once the other is left out.
       const heir = this.#writableOwnerOf(key);
       return heir === undefined ? NOBODY : view.desc.positionOf(heir.id);
     }
@@ -142,8 +147,8 @@ export class OwnerTable implements RangeOwners {
   #expand(): Expansion {
     const { instances, options, strategy, topology } = this.#view;
     if (!strategy.canExpand) return 'refused';
-    // Collects the owners of tokens, because an instance that has lost all its tokens to other instances is not a
-    // replica.
+    // The candidates are taken from the owners of tokens instead of from `instances`. An instance that has lost all its
+    // tokens to other instances can never be a replica, and must not be counted.
     const all = [...new Set(ownersFrom(topology, 0))];
     const replicationFactor = options.replicationFactor * instances.length;
     if (!('instances' in setOrShortage(this.#view, this.#flags, all, replicationFactor)))

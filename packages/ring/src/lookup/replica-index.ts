@@ -32,8 +32,9 @@ export class ReplicaIndex {
     this.width = first.length;
     this.replicas = allReplicas(owners, groupOf, first);
     this.#tokens = tokens;
-    // One or two tokens share a prefix. With twice as many prefixes, lookups in a ring of 500 000 tokens would take nearly
-    // twice as long, because less of the table fits into the processor's cache.
+    // Chooses the number of prefix bits so that one or two tokens share a prefix on average. One bit more would double
+    // the table, and lookups in a ring of 500 000 tokens would take nearly twice as long, because less of it would fit
+    // into the processor's cache.
     this.#prefixShift = Math.min(31, Math.clz32(tokens.length) + 1);
     this.#starts = startsOf(tokens, this.#prefixShift);
   }
@@ -84,8 +85,8 @@ function allReplicas(
 }
 
 /**
- * The group of each instance. Zones have the first numbers. Instances that are a group of their own have the numbers
- * after those.
+ * Numbers the group of each instance; a key has at most one replica in each group. With zone awareness, the group is
+ * the zone's index. Any other instance is a group of its own, numbered after the zones.
  */
 function groupsOf({ zones, zoneOf }: Topology, zoneAware: boolean): Uint32Array {
   return zoneOf.map((zone, position) =>

@@ -54,9 +54,10 @@ export function restartSafetyOf(
 }
 
 /**
- * While an instance restarts, lookups take an extra replica for its keys, which can raise their quorum. This marks the
- * instance as unsafe if that quorum could not be met. That can only happen if one of those replicas is unusable, so
- * only the ranges before the tokens of unusable instances are walked.
+ * Marks further instances as unsafe to restart. While an instance is LEAVING, lookups take an extra replica for its
+ * keys. That can raise their quorum, from 2 of 3 to 3 of 4 for example, and the instance is unsafe if that quorum could
+ * not be met. This can happen only if another of those replicas is unusable. So only the keys whose walk along the ring
+ * reaches a token of an unusable instance are checked.
  */
 function excludeByExtension(view: RingView, given: Uint8Array, isSafe: Uint8Array): void {
   const { tokens, owners } = view.topology;

@@ -16,9 +16,9 @@ const TOLERATED_SHARE = 1 / 4;
 interface Delay {
   readonly delayMs: number;
   /**
-   * Whether this is the second heartbeat in a row that seems delayed. The instance may instead be running with a clock
-   * that was set back. So the heartbeat stays fresh for at least half the timeout, until the next one shows which it
-   * is.
+   * Whether this is the second heartbeat in a row that seems delayed. That has another explanation: the instance is
+   * running, and its clock was set back. So this heartbeat stays fresh for at least half the timeout, long enough for a
+   * running instance to send a third. See `#delayAfter`.
    */
   readonly isUnconfirmed: boolean;
 }
@@ -98,9 +98,10 @@ export class SeenHeartbeats {
   }
 
   /**
-   * Distinguishes a heartbeat that was delayed from a heartbeat of an instance whose clock is behind. Both have an old
-   * timestamp, but only the delayed one arrives later than the previous heartbeat lets us expect. Without this
-   * distinction, the end of a partition would revive an instance that crashed during the partition. R-38
+   * Works out how long a heartbeat was delayed on its way. An old timestamp alone does not tell, because the instance's
+   * clock may be behind. So the arrival is compared with the previous heartbeat's: if the timestamps are 2 s apart, the
+   * heartbeats should arrive 2 s apart, and any excess is delay. Without this distinction, the end of a partition would
+   * revive an instance that crashed during the partition. R-38
    */
   #delayAfter(last: SeenHeartbeat, heartbeatUnixS: number, at: number, timeoutMs: number): Delay {
     const expectedAt = last.at - last.delayMs + (heartbeatUnixS - last.heartbeatUnixS) * 1000;
@@ -109,8 +110,9 @@ export class SeenHeartbeats {
     if (last.delayMs === 0 || gapMs < MIN_GAP_MS || gapMs > timeoutMs)
       return delayMs === 0 ? PUNCTUAL : { delayMs, isUnconfirmed: false };
     // A second delayed heartbeat in a row has two explanations: the instance is running and its clock was set back, or
-    // old heartbeats were held up and arrive in two batches. So it counts as at most half a timeout late. If a third
-    // heartbeat follows, the instance is taken to be running, and that heartbeat counts as punctual.
+    // old heartbeats were held up and arrive in two batches. To allow for both, it counts as at most half a timeout
+    // late. If yet another seemingly delayed heartbeat follows, the instance is taken to be running, and that one
+    // counts as punctual.
     return last.isUnconfirmed
       ? PUNCTUAL
       : { delayMs: Math.min(delayMs, timeoutMs / 2), isUnconfirmed: true };

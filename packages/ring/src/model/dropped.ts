@@ -1,9 +1,10 @@
 import type { InstanceDesc } from './instance.ts';
 
 /**
- * The tombstone of a silent instance records its last heartbeat. An entry has no field for that, so it is kept under
- * this key in `versions`, the map from component numbers to versions. That disturbs nobody: no component of dskit has
- * this number, and readers of a ring skip tombstones.
+ * The tombstone of a silent instance records its last heartbeat. The entry's own heartbeat field holds the time of the
+ * removal, and the wire format has no other field for it. So it is stored in `versions`, the map from component numbers
+ * to versions, under this made-up component number. That is harmless: no component of dskit has this number, and
+ * readers of a ring skip tombstones.
  */
 const LAST_HEARTBEAT = 0x6d6cn;
 

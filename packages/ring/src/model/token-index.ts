@@ -6,8 +6,8 @@ export interface TokenIndex {
   /** The owner of each token, as its position among the ring's instances. */
   readonly owners: Uint32Array;
   /**
-   * The number of surplus entries for tokens that several instances hold. Each holder of a token has an entry in the
-   * index, in the order of the instances.
+   * How many entries of `tokens` repeat the one before them, because several instances hold that token. Each holder has
+   * an entry, in the order of the instances.
    */
   readonly duplicates: number;
 }
@@ -37,8 +37,8 @@ export function buildTokenIndex(tokensOf: readonly Tokens[]): TokenIndex {
 }
 
 /**
- * The index after a few instances have changed: one pass over the old index, which takes a tenth of the time of sorting
- * all tokens again. Instances that join one after the other would keep a large cluster busy otherwise.
+ * Updates the token index after a few instances have changed, in one pass over the old index. That takes a tenth of the
+ * time of sorting all tokens again, which matters in a large cluster whose instances join one after the other.
  * @param positions the new position of each owner, or -1 when its old tokens are gone
  * @param added the tokens of instances that are new or have changed
  */

@@ -5,7 +5,7 @@ import { PartitionRing } from './partition-ring.ts';
 /** One partition as the status page of dskit names its fields. R-74 */
 export interface PartitionStatus {
   readonly id: number;
-  /** The ring does not hold the partition, but owners name it. */
+  /** True if some owners refer to this partition although the ring does not hold it. */
   readonly corrupted: boolean;
   /** Number of the state on the wire. */
   readonly state: number;

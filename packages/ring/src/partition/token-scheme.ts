@@ -11,7 +11,8 @@ export const DERIVED_TOKENS = 1;
 
 /**
  * A partition's *token scheme* says whether its entry carries its tokens, or they are derived from its id. This reads
- * it from field 7 among the partition's unknown fields: an enum value, or a name as in drafts of dskit. R-76
+ * it from field 7 among the partition's unknown fields: either as the number of an enum value, or as a name, which is
+ * how draft versions of dskit wrote it. R-76
  */
 export function tokenSchemeOf(unknownFields: Uint8Array): number | string {
   const reader = new ProtobufReader(unknownFields);

@@ -18,7 +18,10 @@ interface Bin {
   readonly weight: number;
   readonly capacity: number;
   readonly claims: Claim[];
-  /** The nearest key that this instance has had to reject for lack of room. */
+  /**
+   * Of the keys that this instance has had to reject for lack of room, the one with the smallest distance. The instance
+   * would reject any farther key too.
+   */
   rejected: Claim | undefined;
 }
 
