@@ -34,8 +34,9 @@ export interface Codec<T> {
   check?(change: T): void;
   /**
    * Bytes that are the same for two values exactly if the values are equal, apart from the timestamps of
-   * {@link heartbeats}. A push/pull compares their digests. Default: the encoding. If the encoding depends on the order
-   * of writes, equal values get different digests, and are sent needlessly.
+   * {@link heartbeats}. Members compare hashes (digests) of these bytes to find the keys that a push/pull must send.
+   * Default: the encoding. If the encoding depends on the order of writes, equal values get different digests, and are
+   * sent needlessly.
    */
   canonical?(value: T): Uint8Array;
   /** Default: the items have no heartbeats. */

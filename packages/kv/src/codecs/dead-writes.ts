@@ -5,14 +5,21 @@ import type { LwwItem, WriteId } from './lww-item.ts';
 import { Ranges } from './ranges.ts';
 
 /**
- * Dead writes are recorded in one row per writing process, or, for writes without a lasting number, in one row per key.
- * This is the size limit of the rows for writers. It is an eighth of the store's default size, and enough for about
- * 40,000 processes that have written.
+ * Dead writes (see {@link DeadWrites}) are recorded in two tables. Writes that have a number get one row for each
+ * writing process. The others, such as defaults and writes by release 0.11.0, get one row for each key. This is the
+ * size limit of the first table. It is an eighth of the store's default size, and enough for about 40,000 processes
+ * that have written.
  */
 const MAX_WRITER_BYTES = 2 * 1024 * 1024;
-/** The rows for keys have a size limit of their own, so that deleted default values do not push out the rows for writers. */
+/**
+ * The size limit of the rows for keys. It is separate, so that deleting many values of `setDefault()`, each of which
+ * adds such a row, does not push out the rows for writers.
+ */
 const MAX_KEY_BYTES = 1024 * 1024;
-/** What an encoded row takes at most beside its name, and what a range usually takes. */
+/**
+ * Estimates for the size limits: the most bytes that an encoded row takes apart from its name and ranges, and the usual
+ * bytes of one range.
+ */
 const ROW_BYTES = 32;
 const RANGE_BYTES = 6;
 
@@ -30,8 +37,9 @@ type RowsJson = readonly [
 export type DeadWritesJson = readonly [writers: RowsJson, keys: RowsJson];
 
 /**
- * A name for this process as a writer. A process never takes its name from a file, so copying a file cannot make two
- * writes share a name and a number.
+ * A new, unique name for this process, which together with a running number identifies each of its writes. The name is
+ * never saved and reused. If it were, two processes that start from copies of one file would give different writes the
+ * same name and number.
  */
 export function newWriterName({ clock, random }: Pick<Runtime, 'clock' | 'random'>): string {
   return Math.abs(clock.unixMs()).toString(36) + random.int(2 ** 32).toString(36);
@@ -87,8 +95,9 @@ export class DeadWrites {
   }
 
   /**
-   * A line for each row, for digests. The times are left out, because members that have the same numbers do not
-   * exchange their times, which may therefore differ.
+   * A line of text for each row, from which members compute a digest to compare their rows. The rows' times are left
+   * out. Members do not exchange a row whose numbers they both have, so its time can differ for good, and the digests
+   * would never match.
    */
   lines(): readonly string[] {
     return this.toJson().flatMap(([, ...rows]) =>
@@ -122,8 +131,9 @@ class Rows {
   }
 
   /**
-   * Adds dead writes that this member has seen. Rows no newer than `#droppedUnixMs` are discarded, so the times of the
-   * new rows are raised above it. Otherwise a row dated by a slow clock would be dropped at once.
+   * Adds dead writes that this member has just seen. A merge discards rows whose time is not after `#droppedUnixMs`, so
+   * the times of the new rows are raised above it. Otherwise a row that a slow clock has dated would be dropped at
+   * once.
    */
   with(rows: readonly Row[]): Rows {
     if (rows.length === 0) return this;

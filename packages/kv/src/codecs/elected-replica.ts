@@ -44,8 +44,8 @@ export class ElectedReplica implements Mergeable<ElectedReplica> {
   }
 
   /**
-   * The value counts as one item, whose name is made of its content. A new broadcast replaces a queued one that has the
-   * same item names, so with these names it never replaces the broadcast of a different value.
+   * The value counts as one item, whose name is made of its content. The store drops a queued broadcast when a new one
+   * has the same item names. With the content in the name, that never happens to the broadcast of a different value.
    */
   mergeContent(): readonly string[] {
     const { replica, receivedUnixMs, deletedUnixMs, electedUnixMs } = this;

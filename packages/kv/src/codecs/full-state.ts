@@ -60,7 +60,7 @@ export function splitPairs(state: Uint8Array): SplitState {
 
 /**
  * Decodes the pairs of a state, but not their values. Leaves out a pair whose key or codec id is not UTF-8: a Go member
- * can hold one, and no call of this store can name it. K-7
+ * can hold such a pair, but our API takes keys as strings, so no program here could access it. K-7
  * @throws {WireError} if the state or one of its pairs is malformed
  */
 export function decodePairs({ pairs, problem }: SplitState): readonly DecodedPair[] {

@@ -15,9 +15,11 @@ export interface HeartbeatCodec<T> {
   /** The heartbeats of all items except tombstones. */
   of(value: T): readonly Heartbeat[];
   /**
-   * Applies the heartbeats that are newer than their items. `change` has the items whose checksums match, with their
-   * new timestamps. `missing` has the ids of the newer heartbeats whose items are absent, have another checksum or are
-   * tombstones. It may also list items that have the same timestamp but another checksum.
+   * Applies the heartbeats that are newer than their items, and returns:
+   * - `change`: the items whose checksums match, with their new timestamps.
+   * - `missing`: the ids of the items that must be fetched whole. Those are the items with a newer heartbeat that are
+   *   absent here, have another checksum or are tombstones. Items with the same timestamp but another checksum may be
+   *   listed too.
    */
   raise(
     value: T,

@@ -49,8 +49,9 @@ export function protobufCodec<T>(options: ProtobufCodecOptions<T>): Codec<T> {
     const encoded = encode(value);
     const original = received.get(Object(value));
     if (original === undefined || sameBytes(original, encoded)) return encoded;
-    // The encodings also differ if the program has modified the value since it was decoded. The original is used only
-    // if the value is unmodified.
+    // The original bytes are preferred, because they have the fields that our schema lacks. But the program may have
+    // modified the value since it was decoded. So the original is used only if decoding and encoding it again gives the
+    // same bytes as the value does now.
     return sameBytes(encode(decode(original)), encoded) ? original : encoded;
   };
   return {

@@ -107,8 +107,8 @@ export class Ranges {
 }
 
 /**
- * The least distance of a bound from the previous bound. A range starts at least 2 after the end of the previous range,
- * and may end where it starts.
+ * The least possible distance of the bound at `position` from the previous bound. A range's start (an even position) is
+ * at least 2 after the previous range's end, or the two would be one range. Its end can equal its start.
  */
 function spacingAt(position: number): number {
   return position % 2 === 0 ? 2 : 0;

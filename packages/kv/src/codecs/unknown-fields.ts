@@ -51,8 +51,8 @@ export function withUnknowns(encoded: Encoded): Uint8Array {
       const tagBytes = valueIn(raw).pos;
       writer.raw(raw.subarray(0, tagBytes)).raw(withUnknowns(nested)).raw(raw.subarray(-tagBytes));
     } else if (nested !== undefined) writer.bytes(number, withUnknowns(nested), true);
-    // Copies only known fields. A second copy of protobufjs 8 has already written the unknown fields, which are
-    // appended below.
+    // Copies only the fields that the type knows. If the type comes from a second copy of protobufjs 8, the encoding
+    // already has the unknown fields, and they would otherwise appear twice, since they are appended below.
     else if (encoded.type.fieldsById[number] !== undefined) writer.raw(raw);
   }
   for (const raw of unknownsOf(encoded.message)) writer.raw(raw);

@@ -65,8 +65,11 @@ export interface DelegateMember {
 }
 
 /**
- * The kind of message in which a pair arrived: a gossip message, a sync packet, a scheduled push/pull, this member's
- * first join, or a later join.
+ * How a pair has arrived:
+ * - `gossip`: in a gossip message.
+ * - `direct`: in a sync packet that its writer has sent to each member.
+ * - `state`: in a scheduled push/pull.
+ * - `join`, `laterJoin`: in the full state of this member's first join, or of any other join.
  */
 type Carrier = 'gossip' | 'direct' | 'state' | 'join' | 'laterJoin';
 
@@ -312,9 +315,10 @@ export class KvDelegate implements Delegate, Disposable {
     }
     if (this.#member.refusal?.drops(pair, from)) return undefined;
     if (pair.codec === OVERFLOW_MARK) {
-      // This pair is no value, but a mark that the sender's store has had no room for some values of the codecs that it
-      // names. That matters only while this member is joining and copies that store: a member that has joined gets the
-      // missing values from the members that hold them, or notices by itself that it has no room.
+      // This pair is not a value but a marker: the sender's store was too full for some values of the codecs that the
+      // marker names. If this member is still joining, it is copying that incomplete store, so its own reads of those
+      // codecs must reject too. A member that has joined ignores the marker. It gets those values from the members that
+      // hold them, or finds out by itself that it has no room.
       if (this.#member.joining.waitingFor !== undefined)
         for (const id of codecsInMark(pair)) this.#member.store.noteGap(id);
       return undefined;
@@ -337,10 +341,10 @@ export class KvDelegate implements Delegate, Disposable {
     if (this.#opaque === undefined || pair.codec === '' || store.get(pair.key) !== undefined)
       return;
     if (refusal?.hasMetProgram) return;
-    // With `refusesValues`, values of unknown codecs are kept only until this member meets a program (a member that may
-    // have codecs of its own), whose private data they could be. So a new unknown key is kept only from a full state.
-    // Gossip could come from a program that we have not heard of yet, whereas a full state arrives after its list of
-    // members.
+    // A member with `refusesValues` must not keep a program's private data. Once it has met a member that may have
+    // codecs of its own, any value of an unknown codec could be such data, so it stops keeping them. Before that, it
+    // accepts a new key only from a full state, which comes with the sender's list of members, and so reveals any such
+    // member first. A gossip message could come from one that we have not heard of yet.
     if (refusal && (carrier === 'gossip' || carrier === 'direct') && !this.#opaque.has(pair.key))
       return;
     // Keeps nothing from joins other than this member's first. In a join, the sender also passes on the pairs of

@@ -27,7 +27,10 @@ const MAX_IDLE_ROUNDS = 4;
  */
 const MAX_BUSY_ROUNDS = 10;
 const MAX_WAIT_MS = 2000;
-/** If one peer lacks this many items, gossip has lost a burst, and further peers get our state too. */
+/**
+ * If one peer lacks `BURST_ITEMS` items, gossip has probably lost a burst of changes, and other peers lack them too.
+ * The state is then pushed to up to `BURST_PEERS` peers instead of one.
+ */
 const BURST_ITEMS = 256;
 const BURST_PEERS = 5;
 const WHAT = 'the final push of the store';
@@ -45,9 +48,10 @@ interface FinalPushParts {
  * Pushes the store to peers until their full states show all of it. Gossip is not enough: queues on both sides drop
  * changes, and nothing is acknowledged. Never rejects.
  *
- * Call it after this member has announced its leave. Only peers that have not announced a leave of their own count.
- * Otherwise two members that leave together could confirm each other's writes. For the same reason the push covers the
- * writes of other members too. K-66
+ * Call it after this member has announced its leave. Only a peer that has not announced a leave of its own can confirm
+ * a write. Otherwise two members that leave together could confirm each other's writes, which would then be lost with
+ * both. The push covers the writes of other members too, because one that left earlier may have relied on this member's
+ * confirmation. K-66
  */
 export async function finalPush(
   parts: FinalPushParts,
@@ -56,8 +60,8 @@ export async function finalPush(
   using limit = timeoutSignal(parts.runtime, { limitMs, what: WHAT, signal: parts.signal });
   const { store } = parts;
   const skipped = [beaconsCodec.id];
-  // Members of 0.11.0 cannot store the record of deleted counters (the resets). If there are no other peers, nobody
-  // could confirm that record, so it is skipped.
+  // A member of release 0.11.0 cannot store the record of deleted counters (the resets). If all peers are such members,
+  // none could confirm that record, so it is left out of the push.
   if (!others(parts.memberlist).some(takesShares)) skipped.push(resetsCodec.id);
   const shared = (): Snapshot =>
     store

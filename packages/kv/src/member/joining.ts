@@ -106,7 +106,8 @@ export class Joining implements Disposable {
       mayBeSeed: options.mayBeSeed === true,
       attemptLimitMs:
         startAfterFirstAnswer && !options.abortIfFastJoinFails ? ATTEMPT_LIMIT_MS : undefined,
-      // With `newsAtOnce` off, the member behaves as dskit does, which also means that it ignores seeds that refuse it.
+      // `newsAtOnce: false` asks for dskit's behaviour. A dskit member starts a cluster of its own even if a seed
+      // refuses it for its secret or label, so this member then does too.
       heedsRefusals: gossip.newsAtOnce,
       signal: member.stopping,
       join: (addresses, wait) => member.requireMemberlist().join(addresses, wait),
@@ -189,7 +190,8 @@ export class Joining implements Disposable {
 
   /**
    * Refuses a member of an incompatible old release, which keeps it out of a running cluster. If this member is itself
-   * still joining, it fails instead, so that a rolling deploy stops at its first new process.
+   * still joining, the cluster is the old one, so this member fails. A rolling deploy that skips a release thus stops
+   * at its first new process.
    */
   refuseAlive(peer: Member): string | undefined {
     const member = this.#member;
@@ -215,8 +217,9 @@ export class Joining implements Disposable {
   }
 
   /**
-   * The hint for a lone member that has a values file. Another member may know of deletes that the file lacks, so only
-   * an operator can decide that no other member is left.
+   * Advice that is appended to the reason why a member is not ready, if it reaches none of its seeds but has a values
+   * file. The member does not serve that file by itself, because another member may know of deletes that the file
+   * lacks. Only an operator can decide that no other member is left.
    */
   #survivorHint(): string {
     const { isAlone, values } = this.#member;

@@ -11,8 +11,9 @@ import { understandsSync } from '../sync/protocol.ts';
 import type { Lifecycle } from './lifecycle.ts';
 
 /**
- * With how many seeds a newcomer exchanges the differing keys of one codec (a *repair*). There is a limit because,
- * while writes are in flight, every seed differs from the newcomer.
+ * The most seeds with which a newcomer exchanges the differing keys of one codec; such an exchange is called a
+ * *repair*. Without a limit, it would do so with every seed whenever writes are still spreading, because every seed
+ * then differs from it.
  */
 const MAX_REPAIRS = 2;
 const MAX_UNREAD_KEYS = 1000;
@@ -23,10 +24,12 @@ interface KnownSeedsMember {
 }
 
 /**
- * Joins the seeds that a new member already knows as members, once it has copied a few full states. Those states can
- * all be incomplete, because their senders may lack a codec. So the newcomer asks each further seed for its digests,
- * and copies only what they show to be missing. Go members, observers and seeds that hold values of an unknown codec
- * give no digests, and get full states. K-87
+ * Joins the further seeds of a new member cheaply, once it has copied a few full states and so knows those seeds as
+ * members. The copied states may still lack something, because their senders may lack a codec. So the newcomer asks
+ * each further seed for *digests* (hashes of its data), and copies only what they show to be missing.
+ *
+ * Some seeds give no digests, and full states are exchanged with those: Go members, observers, and members that hold
+ * values of a codec that they do not know. K-87
  */
 export class KnownSeeds {
   readonly #member: KnownSeedsMember;
@@ -36,7 +39,8 @@ export class KnownSeeds {
   readonly #repairs = new Map<string, number>();
   /**
    * The codecs of the values that this member had before it copied its first full state, for example from a values
-   * file. Gossip has not spread those values, so `MAX_REPAIRS` does not apply to these codecs.
+   * file. Other members may lack those values, and gossip does not spread them, so these codecs are repaired with every
+   * seed, without the limit `MAX_REPAIRS`.
    */
   #ownCodecs: ReadonlySet<string> | undefined;
 
@@ -60,8 +64,8 @@ export class KnownSeeds {
     const request = summaryRequest(this.#exhaustedCodecs());
     const answer = understandsSync(seed) ? await exchanges.greet(request) : undefined;
     const summary = answer && isSyncMessage(answer) ? decodeDigestMessage(answer) : undefined;
-    // Falls back to full states if the seed names no codec, which means that its digests would omit some of its values,
-    // or if it has data that we have not seen at all.
+    // Falls back to full states in two cases: the seed has answered without digests, as it does if they would not cover
+    // all its values, or the digests show a kind of data that we have not seen at all.
     if (!summary?.codecs.size || this.#lacksPartOf(summary)) return await exchanges.pushPull();
     // No repairs during the start, because a write in flight makes the digests differ, and must not delay the start.
     // The background join contacts this seed again.

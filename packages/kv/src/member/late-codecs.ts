@@ -21,8 +21,8 @@ export class LateCodecs implements Disposable {
   readonly #codecs: CodecRegistry;
   readonly #pulls = new Map<string, Promise<unknown>>();
   /**
-   * For each ring that arrived during the start, a function that merges it. Undefined once the held rings are dropped,
-   * because their heartbeats would be too old to use.
+   * For each ring that arrived before the ring's codec was registered, a function that merges it. Undefined once those
+   * rings have been dropped, which happens soon after the start, because their heartbeats would be too old to use.
    */
   #held: (() => void)[] | undefined = [];
   #heldBytes = 0;
@@ -57,8 +57,8 @@ export class LateCodecs implements Disposable {
   async add(codec: Codec<AnyMergeable>, memberlist: Memberlist | undefined): Promise<void> {
     const { id } = codec;
     const known = this.#codecs.has(id) ? this.#codecs.get(id) : undefined;
-    // A program's own codec may replace the built-in codec with the id `counter`, which would misread the program's
-    // values.
+    // A codec whose id is registered already is ignored, with one exception. A program's own codec with the id
+    // `counter` replaces the built-in one, which would misread that program's values.
     if (known === undefined || (known === counterCodec && codec !== known)) {
       this.#codecs.add(codec);
       if (!(id === RING_CODEC_ID && this.#mergeHeld()) && memberlist !== undefined) {

@@ -22,8 +22,8 @@ interface LeavingParts {
   readonly closed: AbortSignal;
   readonly budget: () => ShutdownBudget | undefined;
   /**
-   * The timers for a quick leave. If they are set, the leave is sent to all members at once instead of being gossiped,
-   * and none of the runtime's timers are used.
+   * Set for a quick leave, as at the end of `await using`. The leave is then sent to all members at once instead of
+   * being gossiped, and every wait uses these timers instead of the runtime's.
    */
   readonly quickTimers: Timers | undefined;
   readonly values: Pick<MemberValues, 'hasFile' | 'wouldBeLost' | 'warnIfLost'>;
@@ -41,8 +41,8 @@ export async function leaveCluster(
   const { clock, timers, random, log } = options.runtime;
   const runtime = { clock, timers: quickTimers ?? timers, random, log };
   /**
-   * During a shutdown, a step's limit is capped at an equal share of the remaining time, so that each later step gets
-   * as much.
+   * During a shutdown, caps a step's time limit at the remaining time divided by the number of steps left, so that the
+   * later steps get their share. A limit of 0 means none.
    */
   const capped = (limitMs: number, stepsLeft: number): number => {
     const shareMs = (parts.budget()?.timeFor('leave') ?? 0) / stepsLeft;
@@ -72,13 +72,16 @@ export async function leaveCluster(
       'values may be lost: they could not be handed over before leaving',
     );
   }
-  // Warns of lost values only if there are no peers. Peers that did not confirm the values in time may hold them
-  // nonetheless.
+  // The warning that the plain values are lost is given only if this member had no peers. A peer that did not confirm
+  // the values in time may hold them nonetheless.
   if (!hasPeers && err?.keys.includes(VALUES_KEY)) parts.values.warnIfLost();
   return err;
 }
 
-/** Whether a key holds something that ends with the store. Values with heartbeats, such as rings, are rebuilt by their writers. */
+/**
+ * Whether a key holds data that would be lost if this member were the last to stop. That is not so for what a values
+ * file keeps, or for values with heartbeats, such as rings, which their writers rebuild.
+ */
 function hasData({ store, values }: LeavingParts, key: string): boolean {
   if (key === VALUES_KEY) return values.wouldBeLost;
   const entry = store.get(key);

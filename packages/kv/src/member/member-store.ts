@@ -58,7 +58,9 @@ export function memberStore(options: AllKvOptions, member: StoreMember): KvStore
     retransmitFactor: gossip.retransmitFactor,
     maxMessageBytes: maxMessageBytes(options.transport, gossip.label),
     ...(maxQueuedMessages !== undefined && { maxQueuedMessages }),
-    // Once any member has dropped a tombstone, all members drop it. Otherwise their digests would differ forever.
+    // Old tombstones of plain values are dropped by number (see `TombstoneHorizon`), and members may choose different
+    // cut-offs. So each also drops those that any other member is known to have dropped (`forgottenUnixMs`). Otherwise
+    // their stores would differ forever, and every comparison of digests would lead to an exchange.
     keepTombstonesFrom: ({ key, value }, nowUnixMs) =>
       key === VALUES_KEY && value instanceof ValuesMap
         ? Math.max(horizon.of(value, nowUnixMs), value.forgottenUnixMs + 1)

@@ -57,8 +57,8 @@ export class KvMember implements StorePort {
   readonly name: string;
   readonly runtime: Runtime;
   /**
-   * Whether this member announces the wire version, and so exchanges sync messages (digests and heartbeat vectors) with
-   * peers that do too.
+   * Whether this member exchanges *sync messages*, the additions to dskit's protocol such as digests and heartbeat
+   * vectors. It announces that with `WIRE_VERSION` (see sync/protocol.ts), and sends them only to peers that do too.
    */
   readonly speaksSync: boolean;
   readonly lifecycle: Lifecycle = new Lifecycle();
@@ -163,7 +163,8 @@ export class KvMember implements StorePort {
 
   ungatedClient<T extends Mergeable<T>>(codec: Codec<T>): KvClient<T> {
     // Values with heartbeats stay writable after the leave has begun, so that a ring instance that stops late can still
-    // remove its entry. The final push carries that write.
+    // remove its entry. That write is no longer gossiped, but reaches a peer when the store is pushed at the end of the
+    // leave (`finalPush`).
     return this.#client(codec, this.lifecycle, codec.heartbeats ? undefined : this.#checkWritable);
   }
 
@@ -393,8 +394,9 @@ export class KvMember implements StorePort {
     const ringsLeft = this.dependents.leave(
       this.#budget?.timeFor('drain') ?? this.#options.leaveTimeoutMs,
     );
-    // Awaits even without dependents, to let one microtask pass. A write that was called just before the leave is still
-    // suspended at its own `await` of the join, and must run before `endWrites()` would make it reject.
+    // The `await` is needed even without dependents, to let one microtask pass. A write that the program called just
+    // before the leave is still suspended at its own `await`, which checks that the member has joined. It must resume
+    // before `endWrites()` below, or it would be rejected.
     await (this.dependents.isEmpty ? undefined : ringsLeft);
     if (this.lifecycle.closed.aborted) return this.lifecycle.closedError();
     this.lifecycle.endWrites();

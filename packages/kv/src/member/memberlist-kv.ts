@@ -204,8 +204,9 @@ export class MemberlistKv implements AsyncDisposable {
   }
 
   /**
-   * @internal Refuses an older `@ml/ring`, which expects the functions of the {@link port} in this property, and would
-   * otherwise silently run without them.
+   * @internal Exists only to detect an older `@ml/ring`. That version looks for `dependents` on the store itself
+   * instead of in {@link port}. Without this error, it would find nothing and silently run without leaving with the
+   * store.
    */
   get dependents(): { add(): never } {
     return {

@@ -10,8 +10,8 @@ const MESSAGES_PER_TURN = 256;
 /** No merge begins after this time in one turn, so that probes of other members are answered in time. */
 const TURN_MS = 20;
 /**
- * A member whose event loop lags gets few turns. So it may merge for this fraction of the lag in each turn, or it would
- * fall ever further behind.
+ * A member whose event loop lags gets few turns in which to merge, and with only `TURN_MS` in each, it would fall ever
+ * further behind. So its time for merging in one turn grows to this fraction of the lag, up to `MAX_TURN_MS`.
  */
 const LAG_SHARE = 1 / 10;
 const MAX_TURN_MS = 500;
@@ -37,8 +37,8 @@ export interface MergeQueueOptions {
   /** When this many messages wait, they are merged at once as far as the time of a turn allows. */
   readonly receivedQueueSize: number;
   /**
-   * New messages are dropped when this many still wait for their key. They are also dropped when the whole queue has
-   * reached this size or `receivedQueueSize`, whichever is larger.
+   * The most messages that may wait for one key; further ones are dropped. It also limits the whole queue, unless
+   * `receivedQueueSize` is larger, which is then the limit.
    */
   readonly perKeyQueueSize: number;
   /**
@@ -62,8 +62,8 @@ export class MergeQueue implements Disposable {
   /** Number of waiting gossip messages by key. */
   readonly #perKey = new Map<string | undefined, number>();
   /**
-   * Set when `add()` has merged a full queue at once, and has run out of time before it was empty. `add()` then does
-   * not try that again until the next turn of the event loop.
+   * Set when `add()` has tried to empty a full queue by merging at once, and has run out of time. Until the next turn
+   * of the event loop, `add()` then does not try that again.
    */
   #isLate: boolean = false;
   #nextTurn: Disposable | undefined;
@@ -98,8 +98,8 @@ export class MergeQueue implements Disposable {
       this.#extendBurst(merge.ip);
       return;
     }
-    // Counts the size of the whole packet, once. A message keeps its packet in memory, and one packet can hold many
-    // messages.
+    // Counts the memory of the whole packet that the message came in, because the message is a view that keeps the
+    // packet alive. Consecutive messages from the same packet count it only once.
     if (newest.at(-1)?.bytes.buffer !== bytes.buffer) this.#waitingBytes += bytes.buffer.byteLength;
     this.#waiting.push(merge);
     this.#count(key, 1);
@@ -113,8 +113,8 @@ export class MergeQueue implements Disposable {
   addState(parts: readonly Merge[], state: Uint8Array): void {
     const rest = parts.slice(this.#runInTime(parts, () => {}));
     if (rest.length === 0) return;
-    // A full state is dropped only if another one is still waiting. A full state repairs what a burst of gossip has
-    // dropped, so the burst must not crowd it out.
+    // A full queue drops a full state only if another full state is still waiting. The queue is usually full because of
+    // a burst of gossip, and a full state is what repairs the messages dropped in that burst.
     if (this.#isFull && this.isMergingState) {
       this.#drop(rest.length);
       return;

@@ -110,8 +110,9 @@ export class Observer implements Disposable {
   }
 
   /**
-   * Gossips this member's own tombstones of an observed key repeatedly for a while. An observer's full states omit the
-   * key, so no push/pull would repair their loss. Repeating them is safe, because tombstones add no entry.
+   * Gossips a removal that this member has made in an observed key, such as forgetting a ring instance, again and again
+   * for two minutes. An observer's full states omit the key, so if the gossip were lost, no push/pull would repair
+   * that. Repeating is safe, because tombstones cannot bring an entry back.
    */
   repeat(key: string, codecId: string, resend: () => void): void {
     const until = this.#options.runtime.clock.now() + REPEAT_FOR_MS;
@@ -128,8 +129,8 @@ export class Observer implements Disposable {
     if (type === 'left' || type === 'died')
       this.#isIsolated = (this.#member.memberlist?.memberCount ?? 0) <= 1;
     if (type !== 'joined' && type !== 'suspected') return;
-    // Discards the queued changes after isolation. They are stale, because the queue does not drain while this member
-    // is alone.
+    // This member had no peers and now has one again. Its queued changes could not be sent in the meantime, and are
+    // stale, so `#mute()` discards them.
     if (this.#isIsolated) this.#mute();
     this.#isIsolated = false;
     this.#auditAt = Math.min(this.#auditAt, runtime.clock.now() + AUDIT_SOON_MS);

@@ -105,9 +105,9 @@ export interface MemberlistKvSettings {
    */
   readonly maxKeys: number;
   /**
-   * The encoded size of all values at which this member refuses writes that need more room. In a full store each value
-   * can still grow by a sixteenth, so that heartbeats pass. Default 16 MiB. Peers' writes are taken up to 19 MiB,
-   * because a push/pull carries 20 MiB.
+   * The encoded size of all values at which this member refuses writes that need more room. In a full store, each value
+   * can still grow by a sixteenth, so that the small changes in size that a ring's heartbeats cause are not refused.
+   * Default 16 MiB. Peers' writes are taken up to 19 MiB, because a push/pull carries 20 MiB.
    */
   readonly maxBytes: number;
   /**
@@ -211,8 +211,9 @@ export interface MemberlistKvOptions extends Partial<MemberlistKvSettings> {
   /** Can refuse to take a member in. Default: none. */
   readonly alive?: AliveDelegate;
   /**
-   * Whether `start` resolves as soon as this member knows one peer, and contacts the rest in the background. Peers send
-   * it requests from the first contact on, and each unresponsive address takes 2 seconds. Default false, as in dskit.
+   * Whether `start` resolves as soon as this member knows one peer, and contacts the rest in the background. This
+   * matters because peers send it requests from the first contact on, while each unresponsive seed would delay the
+   * start by 2 seconds. Default false, as in dskit.
    */
   readonly startAfterFirstAnswer?: boolean;
   /**
@@ -265,7 +266,10 @@ const NON_NEGATIVE = optionRules.atLeast(0, 'a number, 0 or more');
 const CODEC = optionRules.withMethod('decode', "codecs, such as jsonLww('flags')");
 const REFUSAL: Refusal = { refuse: (message) => new KvOptionsError(message), requiresAll: true };
 
-/** Each number and each switch must have the type of its default. */
+/**
+ * A validation rule for each setting: one whose default is a number must be a non-negative number, and one whose
+ * default is a boolean must be a boolean.
+ */
 const SETTING_RULES = Object.fromEntries(
   Object.entries(memberlistKvDefaults).map(([name, preset]) => {
     const isSwitch = typeof preset === 'boolean' && name !== 'propagationTracker';

@@ -18,9 +18,9 @@ interface Parts {
 }
 
 /**
- * Ends a store's overflow, in which reads reject because the store had no room for a peer's write, once there is room
- * again. Any peer may be the only one that holds a refused write, so the store is complete only when it has merged the
- * state of each peer without a refusal. Never rejects.
+ * Ends a store's *overflow* once there is room again. An overflow begins when the store is too full to accept a peer's
+ * write, and makes reads reject because they could be wrong. Any peer may be the only one that holds a refused write,
+ * so the store is complete only when it has merged the state of each peer without a refusal. Never rejects.
  */
 export async function repairOverflow(parts: Parts): Promise<void> {
   const { runtime, store, stopping: signal } = parts;
@@ -46,7 +46,7 @@ async function mergesAllPeers(parts: Parts): Promise<boolean> {
     while (delegate.isMergingState) await sleep(runtime, 0, { signal });
     if (store.overflow.refusals > refusals) return false;
   }
-  // A member without peers stays incomplete if it may be partitioned. It must not report the keys that it lacks as
-  // absent.
+  // With no peers, nothing was compared. If that may be due to a partition, the overflow must go on: members on the
+  // other side may hold keys that this store lacks, and reads would wrongly report them as absent.
   return peers.length > 0 || !parts.mayBePartitioned;
 }

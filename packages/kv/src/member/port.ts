@@ -20,7 +20,10 @@ export interface StorePort {
   readonly values: Pick<MemberValues, 'setAll'>;
   /** The messages about the tasks of `runPerKey()`. */
   readonly tasks: TaskChannel;
-  /** A client that does not wait for the join. `joinRing()` keeps its instance out of the ring until then. */
+  /**
+   * A client whose calls do not wait until the store has joined its cluster. It is for `joinRing()`, which does its own
+   * waiting: it keeps its instance out of the ring until then.
+   */
   ungatedClient<T extends Mergeable<T>>(codec: Codec<T>): KvClient<T>;
   /** Makes heartbeat vectors, instead of broadcasts, carry the heartbeats that this member writes under `key`. */
   useVectors(key: string, writer: HeartbeatWriter): void;

@@ -95,8 +95,8 @@ export class PropagationTracker {
     const { client, runtime, name, beaconIntervalMs, beaconLifetimeMs } = this.#options;
     const now = runtime.clock.unixMs();
     const id = new DataView(this.#random.bytes(8).buffer).getBigUint64(0);
-    // No beacon is published while a recent one exists. `Math.abs` keeps a beacon from a clock that is far ahead from
-    // counting as recent, which would stop all publishing until that time comes.
+    // No beacon is published while a recent one exists. A beacon from a clock that is far ahead has a negative age.
+    // Without `Math.abs` it would count as recent, and stop all publishing until our clock had caught up with it.
     const isRecent = ({ publishedUnixMs }: Beacon): boolean =>
       Math.abs(now - publishedUnixMs) < beaconIntervalMs;
     try {

@@ -8,8 +8,8 @@ import { sameBytes } from '@ml/wire/internal';
 const MAX_MESSAGES = 128;
 const MAX_MESSAGE_BYTES = 8192;
 /**
- * How long a message is remembered. That covers most retransmissions, and is far shorter than the time for which a
- * deleted key is remembered.
+ * How long a message is remembered. That covers most retransmissions. It is also far shorter than the time for which a
+ * deleted key is remembered, so a key that is written again after its deletion is not mistaken for a duplicate.
  */
 const LIFETIME_MS = 2000;
 const SAMPLED_FROM_BYTES = 256;

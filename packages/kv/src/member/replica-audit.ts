@@ -11,8 +11,9 @@ import type { Pulled, PulledState } from './state-puller.ts';
  */
 const WITNESSES = 3;
 /**
- * A key that none of the sampled members has is dropped only after it has not changed for this long, unless all members
- * have answered. If other members still hold the key, it keeps changing.
+ * If none of the members that answered has a key at all, it is dropped only after it has not changed here for this
+ * long. A key that other members still hold keeps changing, through their heartbeats. The wait is skipped if all
+ * members have answered.
  */
 const IDLE_MS = 300_000;
 
@@ -52,8 +53,8 @@ export class ReplicaAudit {
     { states, haveAllAnswered }: Pulled,
     isObserved: (key: string, codecId: string) => boolean,
   ): void {
-    // No member sent a state, so only observers are left. The last known state is kept, because it explains the outage
-    // best.
+    // No member has sent any of the keys, so only other observers are left, and the cluster is probably down. The
+    // replica is kept as it is, because the last known state helps an operator to understand the outage.
     if (states.length === 0) return;
     const nowUnixMs = this.#runtime.clock.unixMs();
     for (const key of this.#items.keys()) {

@@ -28,8 +28,8 @@ export interface Pulled {
   /** The pulled states. States without a wanted pair are left out. */
   readonly states: readonly PulledState[];
   /**
-   * Whether all alive members have answered. Suspects need not answer: after the whole cluster has stopped, nobody
-   * confirms a suspicion, so it lasts for minutes.
+   * Whether all alive members have answered. Suspects are not waited for. When the observed cluster has stopped, its
+   * members stay suspect for minutes, because no other member is left to confirm the suspicions.
    */
   readonly haveAllAnswered: boolean;
 }
@@ -97,7 +97,10 @@ export class StatePuller {
   }
 }
 
-/** @throws if the state is malformed: a key that is missing from such a state may still exist */
+/**
+ * Returns the wanted pairs of a full state.
+ * @throws if the state is malformed. Using its readable part would make the keys in the rest look absent.
+ */
 function parse(state: Uint8Array, isWanted: Pull['isWanted']): PulledState {
   const wanted = decodePairs(splitPairs(state)).filter(({ pair }) => isWanted(pair));
   return new Map(wanted.map((one) => [one.pair.key, one]));

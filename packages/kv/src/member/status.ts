@@ -52,7 +52,7 @@ export interface KvEntryView extends Entry {
   encode(): Uint8Array;
 }
 
-/** One message of the history, and its value. */
+/** One message of the store's history of sent and received messages (see `historyBytes`), and its value. */
 export interface KvMessageView {
   readonly message: HistoryMessage;
   /** @throws {CodecNotRegisteredError} @throws {CodecError} */

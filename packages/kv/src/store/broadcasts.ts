@@ -102,7 +102,9 @@ class ChangeQueue extends BroadcastQueue {
     const { key, items, bytes } = message;
     const index: ItemIndex = this.#byKey.get(key) ?? new Map();
     const invalidated = invalidatedBy(message, index);
-    // Reusing the name of an invalidated message replaces that message in place. Deleting and inserting would keep the maps rehashing.
+    // If the new message invalidates queued ones, it takes over the name of one of them, which replaces that message in
+    // place. Deleting one name and inserting another for each write would make the queue's `Map` rehash again and
+    // again.
     const queued = { name: invalidated.pop() ?? String(this.#added++), message };
     const alike = index.get(items[0]) ?? [];
     alike.push(queued);

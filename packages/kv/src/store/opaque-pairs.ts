@@ -3,8 +3,8 @@ import { crc32 } from '@ml/wire';
 import type { KeyValuePair } from '../codecs/key-value-pair.ts';
 
 /**
- * The size limits for whole values and for changes. Together with the store's 16 MiB, they stay below the 20 MiB that
- * members accept in a full state.
+ * The size limits for the kept copies of whole values, and of changes. Together with the store's default size of 16
+ * MiB, they stay below the 20 MiB that members accept in a full state.
  */
 const MAX_WHOLE_BYTES = 2 * 1024 * 1024;
 const MAX_CHANGE_BYTES = 1024 * 1024;

@@ -5,8 +5,8 @@ import { BoundedLabel, type KvMetrics, MAX_LABEL_VALUES, OTHER_LABEL } from '../
 export class TombstoneMetrics {
   readonly #metrics: KvMetrics;
   /**
-   * The number of tombstones of each key that has its own series in the gauge. Unlike a series of the counter metric,
-   * that series is removed together with its key.
+   * The number of tombstones of each key that has its own series in the gauge `tombstones`. That series is removed when
+   * the key is, which frees its place. The series of the counter `tombstonesRemoved` stay for good.
    */
   readonly #named = new Map<string, number>();
   /** Tombstones of the other keys that have any. */

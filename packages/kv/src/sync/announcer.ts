@@ -10,15 +10,15 @@ import type { SyncPeers } from './peers.ts';
 const REPEAT_MS = 5000;
 /**
  * A change is sent straight to each peer only if it has at most `MAX_BYTES`, and fewer than `MAX_RECENT` were sent in
- * the last `REPEAT_MS`. Other changes are left to broadcasts, because all members share the work of a broadcast, and a
- * newer broadcast replaces an older one in the queue.
+ * the last `REPEAT_MS`. Larger or more frequent changes are broadcast instead. That is cheaper for this member, because
+ * the others share the work of relaying, and because a newer broadcast replaces an older one in the queue.
  */
 const MAX_BYTES = 16 * 1024;
 const MAX_RECENT = 32;
 
 /**
- * Sends this member's changes straight to each peer. A broadcast would end at the members that lack the codec,
- * and reach each of the others about eight times. K-83
+ * Sends this member's changes straight to each peer that understands sync packets. A broadcast is worse in two ways:
+ * members that lack the codec do not relay it, and each of the others receives it about eight times. K-83
  */
 export class Announcer {
   readonly #clock: Clock;

@@ -7,7 +7,10 @@ import type { SyncParts } from './parts.ts';
 
 /** What gossip adds to a message, apart from the label: its type, a checksum and encryption. */
 const PACKET_OVERHEAD_BYTES = 48;
-/** A longer user message cannot share a packet, or be a datagram. */
+/**
+ * The longest sync message that is sent as a packet. A longer one would be too large for a part of a compound packet,
+ * and for a UDP datagram, whose limits are both just under 64 KiB.
+ */
 const MAX_PACKET_BYTES = 60_000;
 
 type Handler = (packet: Uint8Array, from: Sender) => void;

@@ -7,13 +7,21 @@ interface Row {
   readonly heartbeat: Heartbeat;
   /** When the heartbeat arrived, on the monotonic clock. */
   readonly at: number;
-  /** The number of the last vector that had this heartbeat. */
+  /**
+   * The value of `#vectors`, the count of merged vectors, when one last contained this heartbeat. If it equals the
+   * present count, the sender of the latest vector has this heartbeat.
+   */
   seenIn: number;
 }
 
 /**
- * The newest heartbeat of each running writer of one key. It needs no codec, so every member can forward vectors. Rows are keyed
- * by id and checksum. Otherwise a heartbeat with a high timestamp and a wrong checksum would hide the item's real heartbeats.
+ * The heartbeats that this member knows for one key of the store, such as a ring: the newest one of each item (ring
+ * entry) that is still being written. A heartbeat is only a hash of the item's name (`id`), a checksum of its content
+ * and a timestamp. So the table needs no codec, and even a member that cannot decode the ring can forward its
+ * heartbeats.
+ *
+ * Heartbeats with the same id but different checksums get separate rows. If they shared one, a heartbeat for other
+ * content with a high timestamp would occupy the row, and the item's real heartbeats would be ignored as older.
  */
 export class HeartbeatTable {
   readonly #rows = new Map<number, Row>();
@@ -50,7 +58,10 @@ export class HeartbeatTable {
     return this.#where(({ at }) => at > time);
   }
 
-  /** The heartbeats of {@link arrivedAfter} that the vector of the last {@link merge} lacked. */
+  /**
+   * The heartbeats that arrived after `time`, and that the vector of the last {@link merge} did not contain. They are
+   * the answer to that vector's sender.
+   */
   lackedAfter(time: number): readonly Heartbeat[] {
     return this.#where(({ at, seenIn }) => at > time && seenIn !== this.#vectors);
   }

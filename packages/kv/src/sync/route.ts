@@ -16,8 +16,8 @@ export interface RingChange {
   /** Whether this member had no copy of the ring before. */
   readonly isFirstCopy: boolean;
   /**
-   * Whether vectors can list all changed items. Vectors list no tombstones, so a member that missed a tombstone would
-   * not notice.
+   * Whether heartbeat vectors can represent all changed items, so that a member which misses the change will notice and
+   * ask for it. That is not so for tombstones, which vectors do not list.
    */
   readonly isListable: boolean;
   /** Whether only timestamps have changed. A function, because most routes do not need the comparison. */
@@ -42,12 +42,14 @@ export function routeOf(change: RingChange): Route {
       if (!(isListable && vectors?.hasWriter)) return 'both';
       return change.isHeartbeat() && !vectors.isContested ? 'none' : 'direct';
     case 'gossip':
-      // The author has chosen a broadcast, which must reach everybody.
+      // The change came as a broadcast, so its author relies on gossip to reach everybody, and this member must relay
+      // it.
       return 'broadcast';
     case 'direct':
       return vectors && isListable && change.canRepair ? 'none' : 'broadcast';
     case 'push_pull':
-      // The first copy of a ring is news only to this member.
+      // This member has just copied the ring for the first time. The others have it already, so there is nothing to
+      // pass on.
       if (change.isFirstCopy) return 'none';
       if (vectors) return isListable ? 'none' : 'broadcast';
       return change.isHeartbeat() && !change.isWrittenHere ? 'none' : 'broadcast';

@@ -5,8 +5,8 @@ import { HeartbeatTable } from './heartbeat-table.ts';
 import { ALL_IDS, type VectorMessage } from './messages.ts';
 
 /**
- * The bounds of the *delay*, the time in which a heartbeat should reach all members. Below the minimum, vectors take
- * more packets than broadcasts.
+ * The bounds of `maxDelayMs`, called the *delay* in this file: the time in which a heartbeat should reach all members.
+ * A shorter delay needs more rounds, and below the minimum, vectors would take more packets than broadcasts do.
  */
 export const MIN_DELAY_MS = 1000;
 const MAX_DELAY_MS = 2000;
@@ -15,9 +15,15 @@ const MAX_DELAY_MS = 2000;
  * running.
  */
 const MAX_PERIOD_MS = 600_000;
-/** A heartbeat is forwarded for this many delays, and no longer, because an observer must not spread stale data. K-65 */
+/**
+ * A heartbeat is forwarded for this many times `maxDelayMs` after its arrival. By then it has reached everybody, and
+ * the limit keeps an observer from spreading stale heartbeats. K-65
+ */
 const FORWARD_DELAYS = 1.5;
-/** A heartbeat is remembered for a period and this many delays, so that a late copy does not count as news. */
+/**
+ * A heartbeat is remembered for one heartbeat period plus this many times `maxDelayMs`, so that a late copy of it is
+ * not taken for a new one.
+ */
 const REMEMBER_DELAYS = 6;
 /** The most peers that one round contacts. */
 const MAX_FAN_OUT = 16;
@@ -41,10 +47,10 @@ export interface VectorContext {
 }
 
 /**
- * Spreads the heartbeats of one key by push-pull gossip. In each round it sends its recent heartbeats to the next peer,
- * which answers with any that the vector lacked. The fan-out adapts to the share of peers that answer. So about one
- * exchange succeeds in each round however many members have failed, and the surviving members get no more work than
- * before. K-81
+ * Spreads the heartbeats of one key by push-pull gossip. In each round it sends a *vector*, the list of its recent
+ * heartbeats, to the next peer, which answers with any that the vector lacked. If peers do not answer, more are
+ * contacted in each round, so that about one exchange succeeds however many members have failed. The surviving members
+ * thus get no more work than before. K-81
  */
 export class VectorGossiper implements Disposable {
   readonly table: HeartbeatTable = new HeartbeatTable();
@@ -54,11 +60,14 @@ export class VectorGossiper implements Disposable {
   #writtenAt = Number.NEGATIVE_INFINITY;
   #turn = 0;
   #fanOut = 1;
-  /** Replies since the last round. Late ones count too, so that latency does not raise the fan-out. */
+  /**
+   * The answers that have arrived since the last round. Answers to earlier rounds count too. Otherwise a slow network
+   * would look like failed peers, and make each round contact more of them.
+   */
   #answers = 1;
   /**
-   * The member to ask for missing items (whole ring entries): the last sender of a vector that said that it has them.
-   * It is remembered because most senders may be observers, or lack the codec.
+   * The member to ask for whole ring entries that this member lacks: the last one whose vector said that it can supply
+   * them. The sender of the latest vector may not be able to, because it is an observer or lacks the codec.
    */
   #supplier: Member | undefined;
   #lacksItems: boolean = false;
@@ -98,7 +107,8 @@ export class VectorGossiper implements Disposable {
     if (this.#writer === undefined) this.#pace = bounded(message);
     if (message.hasItems) this.#supplier = sender ?? this.#supplier;
     const news = this.table.merge(message.heartbeats, this.#now);
-    // The packets of a split vector count as one exchange.
+    // A long vector is split into several packets by ranges of ids. Only the first packet counts as an answer, or must
+    // be answered, so that the split vector counts as one exchange.
     const isFirstPart = range.first === ALL_IDS.first;
     if (message.isAnswer) this.#answers += Number(isFirstPart);
     else if (sender !== undefined) {
@@ -130,7 +140,7 @@ export class VectorGossiper implements Disposable {
 
   /**
    * The time between rounds. Push-pull gossip reaches n members in about log₂ n rounds, which must fit in the delay.
-   * Small clusters get slightly more rounds than that.
+   * The formula uses n + 2 instead of n, which gives small clusters slightly more rounds.
    */
   get #roundMs(): number {
     return Math.ceil(this.#pace.maxDelayMs / Math.log2(this.#context.peers().length + 3));
@@ -150,10 +160,10 @@ export class VectorGossiper implements Disposable {
     }
     this.#timer = this.#context.runtime.timers.after(this.#roundMs, () => this.#round());
     const heartbeats = this.table.arrivedAfter(this.#recentSince);
-    // Even an empty vector is sent if some instance's next heartbeat is expected by now, because the peer's answer
-    // fetches that heartbeat. Pushing alone would take twice as long to reach everybody. An empty table counts as due
-    // too. That is the case on a *standby*, a process that waits to take over an instance id: it has written nothing,
-    // and must soon learn whether the other process with that id still runs.
+    // Normally a round without recent heartbeats sends nothing. But if some instance's next heartbeat is due by now, an
+    // empty vector is sent, so that the peer's answer fetches that heartbeat. Waiting for others to push it would take
+    // twice as long to reach everybody. The same is done if the table is empty. That is the case in a process that
+    // waits to take over an instance id (a standby), which must soon learn whether the other process still runs.
     const isDue = this.table.isEmpty || this.table.hasArrivalBefore(periodAgo + maxDelayMs / 2);
     if (heartbeats.length === 0 && !isDue) return;
     for (const peer of this.#nextPeers()) this.#send(peer, { heartbeats });

@@ -6,7 +6,10 @@ import { VALUES_KEY } from '../values/codec.ts';
 import { valuesIn } from '../values/value-index.ts';
 import type { Question } from './handover-messages.ts';
 
-/** See {@link Question.checkpointVersion}. */
+/**
+ * The value of {@link Question.checkpointVersion} for a checkpoint: its timestamp in this store plus 1, or 0 if there
+ * is none.
+ */
 export function checkpointVersion(store: KvStore, key: string): number {
   return (valuesIn(store).get(key)?.updatedUnixMs ?? -1) + 1;
 }
