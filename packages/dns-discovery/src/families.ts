@@ -23,7 +23,8 @@ export class Families {
 
   /**
    * Wraps `resolver` so that it adds the remembered addresses of a family whose query failed. `onFailure` is called
-   * only if that family had addresses before, because many servers fail every AAAA query.
+   * only if that family had addresses before. Many servers fail every AAAA query, and that is not worth reporting for a
+   * name that never had IPv6 addresses.
    */
   around(resolver: Resolver, onFailure: (error: unknown) => void): Resolver {
     return {

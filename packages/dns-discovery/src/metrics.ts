@@ -16,7 +16,8 @@ export function registerDnsMetrics(
   results: (gauge: Gauge<'addr'>) => void,
   signal: AbortSignal | undefined,
 ): DnsMetrics {
-  // The wrapper limits `reset` to this provider's series. Without it, each provider would delete those of the others.
+  // The empty prefix changes no name. The wrapper is used because its `reset` deletes only the series that were made
+  // through it. Without it, each provider would delete the series of the others.
   const gauge = withMetricPrefix(registerer, '').gauge({
     name: 'dns_provider_results',
     aggregator: 'max',

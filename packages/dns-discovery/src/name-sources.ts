@@ -2,7 +2,10 @@ import { isIP } from 'node:net';
 
 /** Modules of nsswitch.conf(5) that know only the machine's own names and those in `.local`. */
 const LOCAL_MODULES = /\b(?:mdns[46]?_minimal(?:\s+\[NOTFOUND=return\])?|myhostname)/g;
-/** Settings of resolv.conf(5) that c-ares would not follow: a server with a zone, and ways of sending queries. */
+/**
+ * Settings of resolv.conf(5) that c-ares, the DNS client of Node.js, would not follow: a name server with an IPv6 zone
+ * (`%eth0`), and options that change how queries are sent.
+ */
 const LIBC_SETTINGS = /^\s*(?:nameserver.*%|options.*\b(?:use-vc|single-request|no-aaaa))/m;
 const LIBC_VARIABLES = ['LOCALDOMAIN', 'RES_OPTIONS', 'HOSTALIASES'];
 

@@ -3,7 +3,10 @@ import { onAbort } from '@ml/runtime/internal';
 
 /** c-ares never waits longer than this for one try, whatever timeout it is given. */
 const LONGEST_TRY_MS = 5000;
-/** Once a channel has had this many answers, c-ares derives its timeout from their latency, down to 1 s. */
+/**
+ * The most queries for one channel (see {@link Channels}). After this many answers, c-ares stops using the configured
+ * timeout, and derives one from their latency, which can be as short as 1 s.
+ */
 const MAX_QUERIES = 3;
 
 /** What to ask for, and where. */
@@ -21,8 +24,9 @@ interface Channel extends Pick<Question, 'server' | 'timeoutMs'> {
 }
 
 /**
- * Lends each query a `dns.Resolver`, which is a channel of c-ares. Creating a channel takes three times as long as a
- * query, so a channel is reused as long as it behaves like a new one.
+ * Lends each query a `dns.Resolver`, which is a *channel* of c-ares, the DNS client of Node.js. Creating a channel
+ * takes three times as long as a query, so channels are reused. That is done only while a channel still behaves like a
+ * new one: for at most `MAX_QUERIES` queries, and never for a name that it may have cached.
  */
 export class Channels {
   readonly #idle: Channel[] = [];

@@ -12,8 +12,9 @@ interface Sample {
 }
 
 /**
- * One metric in the form that a prom-client registry scrapes. prom-client's own metric classes are not used: their
- * label names are fixed before a second cluster arrives, and importing them would make every bundler look for an
+ * One metric in the form that a prom-client registry scrapes. prom-client's own metric classes are not used, for two
+ * reasons. Their label names are fixed at creation, but the label `cluster_label` must be added later if a second
+ * cluster registers the same metric. And importing them would make every bundler look for prom-client, which is an
  * optional dependency.
  */
 export class Collector {
@@ -38,7 +39,10 @@ export class Collector {
     return BRAND in metric;
   }
 
-  /** The series of the cluster with this label. Older copies of this package pass no `spec`. */
+  /**
+   * The table of series of the cluster with this label, created if it is new. `spec` has a default because an older
+   * copy of this package in the same process may call this method, and passes none.
+   */
   of(cluster: string, spec: Registration = this.spec): SeriesTable {
     const tables = this.#byCluster.get(cluster) ?? [];
     this.#byCluster.set(cluster, tables);

@@ -16,10 +16,11 @@ import { numberFor } from './same-spec.ts';
 import { startTimer, type Timed } from './timer.ts';
 
 /**
- * A registerer that prepends `prefix` to metric names, and adds labels with constant values. Registerers share their
- * metrics, as in `ring_members{name="a"}` and `ring_members{name="b"}`, even with a registerer that adds no label.
- * `reset` of a gauge deletes only the series that were made through this registerer. If one of a metric's own labels
- * has the name of a constant label, the metric's label gets the prefix `exported_`, as in Prometheus.
+ * A registerer that prepends `prefix` to metric names, and adds labels with constant values. Several such registerers
+ * can register the same metric, and each then has its own series of it, as in `ring_members{name="a"}` and
+ * `ring_members{name="b"}`. That works even if one of them adds no label. `reset` of a gauge deletes only the series
+ * that were made through this registerer. If one of a metric's own labels has the name of a constant label, the
+ * metric's label gets the prefix `exported_`, as in Prometheus.
  */
 export function withMetricPrefix(
   metrics: Registerer | PromRegistry,

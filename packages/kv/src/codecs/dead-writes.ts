@@ -5,10 +5,10 @@ import type { LwwItem, WriteId } from './lww-item.ts';
 import { Ranges } from './ranges.ts';
 
 /**
- * Dead writes (see {@link DeadWrites}) are recorded in two tables. Writes that have a number get one row for each
- * writing process. The others, such as defaults and writes by release 0.11.0, get one row for each key. This is the
- * size limit of the first table. It is an eighth of the store's default size, and enough for about 40,000 processes
- * that have written.
+ * Dead writes (see {@link DeadWrites}) are recorded in two tables. Writes that are identified by a number get one row
+ * for each writing process. Those that are identified by their time, such as defaults and writes by release 0.11.0, get
+ * one row for each key. This is the size limit of the first table. It is an eighth of the store's default size, and
+ * enough for about 40,000 processes that have written.
  */
 const MAX_WRITER_BYTES = 2 * 1024 * 1024;
 /**

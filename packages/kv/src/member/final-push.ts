@@ -29,7 +29,7 @@ const MAX_BUSY_ROUNDS = 10;
 const MAX_WAIT_MS = 2000;
 /**
  * If one peer lacks `BURST_ITEMS` items, gossip has probably lost a burst of changes, and other peers lack them too.
- * The state is then pushed to up to `BURST_PEERS` peers instead of one.
+ * The state is then pushed to up to `BURST_PEERS` peers as well.
  */
 const BURST_ITEMS = 256;
 const BURST_PEERS = 5;

@@ -12,8 +12,8 @@ import type { Pulled, PulledState } from './state-puller.ts';
 const WITNESSES = 3;
 /**
  * If none of the members that answered has a key at all, it is dropped only after it has not changed here for this
- * long. A key that other members still hold keeps changing, through their heartbeats. The wait is skipped if all
- * members have answered.
+ * long. A key that other members still hold keeps changing, as a ring does with each heartbeat. The wait is skipped if
+ * all members have answered.
  */
 const IDLE_MS = 300_000;
 

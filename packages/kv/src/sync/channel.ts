@@ -8,8 +8,8 @@ import type { SyncParts } from './parts.ts';
 /** What gossip adds to a message, apart from the label: its type, a checksum and encryption. */
 const PACKET_OVERHEAD_BYTES = 48;
 /**
- * The longest sync message that is sent as a packet. A longer one would be too large for a part of a compound packet,
- * and for a UDP datagram, whose limits are both just under 64 KiB.
+ * The longest sync message that is sent as a packet. It leaves a margin below 64 KiB, which is about the limit both for
+ * a part of a compound packet and for a UDP datagram.
  */
 const MAX_PACKET_BYTES = 60_000;
 
