@@ -21,8 +21,8 @@ interface Key {
 }
 
 /**
- * Holds AES keys for `createMemberlist`. They are given as the option `keys` of `joinMemberlist`. Without any, nothing is
- * encrypted until `setKeys`, and the member starts only on loopback.
+ * Creates a keyring of AES keys for `createMemberlist`. `keys` has the same format as the option `keys` of
+ * `joinMemberlist`. Without keys, nothing is encrypted until `setKeys` is called, and the member starts only on loopback.
  * @throws {GossipConfigError}
  */
 export function createKeyring(keys?: string | readonly string[]): Keyring {
