@@ -2,6 +2,7 @@ import { readSync } from 'node:fs';
 import type { Socket } from 'node:net';
 import { setImmediate as setNodeImmediate } from 'node:timers';
 import { errorCode } from '@ml/runtime/internal';
+import { LINGER_ABOVE_BYTES } from '../close-stream.ts';
 import { type DialFailure, StreamError } from '../errors.ts';
 import type { Security } from '../tls/node-security.ts';
 import type { Address } from '../transport.ts';
@@ -120,6 +121,13 @@ export class NodeTcpSocket implements TcpSocket {
     const close = (): void => void socket.destroy();
     socket.unref().setTimeout(TICKET_WAIT_MS, close).on('data', close);
     queueMicrotask(() => this.#onClose());
+  }
+
+  async drain(): Promise<void> {
+    const socket = this.#socket;
+    if (socket.destroyed || !this.#awaitsTickets || !(socket.bytesWritten > LINGER_ABOVE_BYTES))
+      return;
+    await new Promise((resolve) => socket.ref().once('session', resolve).once('close', resolve));
   }
 
   reset(): void {

@@ -38,11 +38,8 @@ export class PacketSender {
   readonly #sender: string;
   readonly #log: LimitedLog;
   readonly #sending = new Set<TcpSocket>();
-  /**
-   * Sockets that have sent their packet and wait for the receiver to close. Each maps to the callback, if any, to call
-   * when that wait ends.
-   */
-  readonly #lingering = new Map<TcpSocket, OnSent | undefined>();
+  /** Sockets that have sent their packet and wait for the receiver to close. */
+  readonly #lingering = new Set<TcpSocket>();
   /** The addresses to which the last packet could not be sent. */
   readonly #failing = new BoundedMap<string, true>(MAX_FAILING);
   readonly #writers: Writers;
@@ -110,7 +107,7 @@ export class PacketSender {
       });
     }
     this.#writers.clear();
-    for (const socket of [...this.#sending, ...this.#lingering.keys()]) socket.destroy();
+    for (const socket of [...this.#sending, ...this.#lingering]) socket.destroy();
     for (const deadlines of Object.values(this.#deadlines)) deadlines.clear();
   }
 
@@ -133,17 +130,15 @@ export class PacketSender {
   }
 
   /**
-   * Sends at once, without waiting for a free writer. The caller limits how many are sent at a time. Success is
-   * reported only after the lingering close (see `#linger`), since the process may exit as soon as success is reported.
+   * Sends at once, without waiting for a free writer. The caller limits how many are sent at a time. The process may exit
+   * as soon as success is reported, so with TLS the packet counts as sent only when the receiver has closed (see
+   * `#linger`).
    */
   sendNow(to: Address, payload: Uint8Array, done: OnSent): void {
-    const socket = this.#send(to, payload, (failure) => {
-      if (this.#lingering.has(socket)) this.#lingering.set(socket, done);
-      else done(failure);
-    });
+    this.#send(to, payload, done, true);
   }
 
-  #send(to: Address, payload: Uint8Array, done: OnSent): TcpSocket {
+  #send(to: Address, payload: Uint8Array, done: OnSent, awaitsReceiver: boolean = false): void {
     const { dial, write, linger } = this.#deadlines;
     const metrics = this.#metrics;
     this.#countAttempt(payload);
@@ -151,6 +146,8 @@ export class PacketSender {
     this.#sending.add(socket);
     dial.add(socket);
     let isOpen = false;
+    let isWritten = false;
+    let hasReceiverClosed = false;
     let sent = false;
     const onSent = (): void => {
       sent = true;
@@ -172,7 +169,15 @@ export class PacketSender {
         socket.write(bytes, (error) => {
           if (isPlain && error === undefined) onSent();
         });
-        if (!isPlain) socket.end(onSent);
+        if (isPlain) return;
+        socket.end(() => {
+          isWritten = true;
+          if (!awaitsReceiver || hasReceiverClosed) onSent();
+        });
+      },
+      onEnd: () => {
+        hasReceiverClosed = awaitsReceiver && socket.resetError?.() === undefined;
+        if (isWritten && hasReceiverClosed) onSent();
       },
       onData: (chunk) => metrics.receivedBytes.inc(chunk.length),
       onClose: (failure) => {
@@ -180,7 +185,6 @@ export class PacketSender {
         write.delete(socket);
         linger.delete(socket);
         if (sent) {
-          this.#lingering.get(socket)?.();
           this.#lingering.delete(socket);
           if (this.#isIdle) this.#onIdle?.();
           return;
@@ -195,7 +199,6 @@ export class PacketSender {
       },
     });
     socket.resume();
-    return socket;
   }
 
   /**
@@ -209,7 +212,7 @@ export class PacketSender {
       socket.destroy();
       return;
     }
-    this.#lingering.set(socket, undefined);
+    this.#lingering.add(socket);
     this.#deadlines.linger.add(socket);
   }
 

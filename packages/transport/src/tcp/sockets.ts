@@ -41,6 +41,11 @@ export interface TcpSocket {
   resetError?(): Error | undefined;
   /** Closes the connection at once. Bytes that were not sent are lost. */
   destroy(): void;
+  /**
+   * Call it after `onClose`. A finished TLS connection stays open in the background while the peer has yet to finish its
+   * handshake. Resolves when that wait is over, or at once if the kernel has sent all bytes anyway.
+   */
+  drain?(): Promise<void>;
   /** As {@link destroy}, but the peer reads an error instead of the end. */
   reset?(): void;
 }
