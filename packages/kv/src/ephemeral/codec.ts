@@ -45,7 +45,8 @@ function encode(entries: readonly (readonly [string, Lease])[]): Uint8Array {
         .int64(4, lease.endsUnixMs)
         .int64(5, lease.dropUnixMs)
         .text(6, lease.member)
-        .int64(7, lease.startedUnixMs),
+        .int64(7, lease.startedUnixMs)
+        .int64(8, lease.floorUnixMs),
     );
   }
   return writer.finish();
@@ -68,7 +69,7 @@ function decode(bytes: Uint8Array): readonly (readonly [string, Lease])[] {
 
 function readLease(reader: ProtobufReader): readonly [string, Lease] {
   let [key, json, member] = ['', '', ''];
-  let [writtenUnixMs, endsUnixMs, dropUnixMs, startedUnixMs] = [0, 0, 0, 0];
+  let [writtenUnixMs, endsUnixMs, dropUnixMs, startedUnixMs, floorUnixMs] = [0, 0, 0, 0, 0];
   while (reader.next()) {
     if (reader.field === 1) key = reader.text();
     else if (reader.field === 2) json = reader.text();
@@ -77,9 +78,10 @@ function readLease(reader: ProtobufReader): readonly [string, Lease] {
     else if (reader.field === 5) dropUnixMs = reader.int64();
     else if (reader.field === 6) member = reader.text();
     else if (reader.field === 7) startedUnixMs = reader.int64();
+    else if (reader.field === 8) floorUnixMs = reader.int64();
     else reader.skip();
   }
-  return [key, { writtenUnixMs, json, member, startedUnixMs, endsUnixMs, dropUnixMs }];
+  return [key, { writtenUnixMs, json, member, startedUnixMs, endsUnixMs, dropUnixMs, floorUnixMs }];
 }
 
 /**
@@ -87,8 +89,8 @@ function readLease(reader: ProtobufReader): readonly [string, Lease] {
  * @throws if the lease is malformed, so that no correct member can have written it
  */
 function check(key: string, lease: Lease, known: Lease | undefined): void {
-  const { writtenUnixMs, endsUnixMs, dropUnixMs, startedUnixMs, json } = lease;
-  const times = [writtenUnixMs, endsUnixMs, dropUnixMs, startedUnixMs];
+  const { writtenUnixMs, endsUnixMs, dropUnixMs, startedUnixMs, floorUnixMs, json } = lease;
+  const times = [writtenUnixMs, endsUnixMs, dropUnixMs, startedUnixMs, floorUnixMs];
   if (
     !times.every((time) => Number.isSafeInteger(time + 1) && time >= 0) ||
     endsUnixMs > dropUnixMs

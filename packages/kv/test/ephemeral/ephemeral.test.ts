@@ -113,6 +113,73 @@ describe('a value without ttlMs', () => {
     expect(heldAt(nodes[0])).toBe(0);
   });
 
+  test.each([
+    [0, 'a delete', (kv) => kv.ephemeral().delete('api')],
+    [0, 'a write with ttlMs', (kv) => kv.ephemeral({ ttlMs: 1000 }).set('api', 2)],
+    [20, 'a delete with ttlMs', (kv) => kv.ephemeral({ ttlMs: 1000 }).delete('api')],
+    [20, 'a write of a member that then stops', (kv) => kv.ephemeral().set('api', 2)],
+  ])(
+    'whose writer has been cut off for %i minutes stays gone after %s and a deploy',
+    async (minutes, _, replace) => {
+      const { cluster, nodes, wait } = await started(2);
+      const [old, writer] = nodes;
+      for (const key of ['api', 'untouched']) await writer.kv.ephemeral().set(key, 1);
+      await wait(2000);
+      const cut = cluster.network.partition([writer.ip], [old.ip, '10.0.0.3']);
+      await wait(minutes * MINUTE);
+      await replace(old.kv);
+      await wait(20 * MINUTE);
+      const join = [old, writer].map(({ ip }) => `${ip}:7946`);
+      const next = await cluster.start({ config: { join } });
+      await cluster.settle(old.kv.shutdown());
+      await wait(20 * MINUTE);
+      const events = eventsAt(next);
+      cut[Symbol.dispose]();
+      await cluster.settle(next.kv.memberlist.join([join[1]]));
+      await wait(MINUTE);
+      expect([events, await keysAt(writer)]).toEqual([['put untouched'], ['untouched']]);
+      await wait(20 * MINUTE);
+      await writer.kv.ephemeral().setDefault('api', 3);
+      await wait(2000);
+      expect(await next.kv.ephemeral().get('api')).toBe(3);
+    },
+  );
+
+  test('that is written in a partition stays gone after a later delete on the other side', async () => {
+    const { nodes, wait, cutOff } = await started(2);
+    const cut = cutOff(nodes[1]);
+    await nodes[1].kv.ephemeral().set('api', 1);
+    await wait(1000);
+    await nodes[0].kv.ephemeral().delete('api');
+    await wait(30 * MINUTE);
+    cut[Symbol.dispose]();
+    await wait(2 * MINUTE);
+    expect(nodes[0].kv.memberlist.memberCount).toBe(2);
+    expect(await Promise.all(nodes.map(keysAt))).toEqual([[], []]);
+  });
+
+  test("that has replaced another member's comes back after a long partition", async () => {
+    const { nodes, wait, cutOff } = await started(2);
+    for (const [at, { kv }] of nodes.entries())
+      await kv
+        .ephemeral()
+        .set('api', at)
+        .then(() => wait(2000));
+    const cut = cutOff(nodes[1]);
+    await wait(30 * MINUTE);
+    cut[Symbol.dispose]();
+    await wait(2 * MINUTE);
+    expect(await nodes[0].kv.ephemeral().get('api')).toBe(1);
+  });
+
+  test('that its own writer deletes leaves nothing', async () => {
+    const { nodes, wait } = await started(2);
+    await nodes[0].kv.ephemeral().set('api', 1);
+    await nodes[0].kv.ephemeral().delete('api');
+    await wait(16 * MINUTE);
+    expect(nodes.map(heldAt)).toEqual([0, 0]);
+  });
+
   test('does not pass to a new process with the same name', async () => {
     const config = { randomizeName: false };
     const { cluster, nodes, wait } = await started(2, { config });
@@ -212,6 +279,21 @@ describe('limits', () => {
     expect(await nodes[0].kv.counter('visits').value()).toBe(0);
     await wait(MINUTE + 1000);
     expect(await Promise.all(nodes.map(keysAt))).toEqual([[], [], []]);
+  });
+
+  test('tombstones keep the newest 512 KiB at all members, and take no room of values', async () => {
+    const { nodes, wait } = await started(2);
+    const keyOf = (at) => `${at}`.padStart(250, '0');
+    for (let at = 0; at < 2000; at++) {
+      await nodes[at % 2].kv.ephemeral().delete(keyOf(at));
+      await wait(10);
+    }
+    await wait(20 * MINUTE);
+    const [a, b] = nodes.map(({ kv }) => kv.entry('ml/ephemeral').value);
+    expect(a.mergeContent().toSorted()).toEqual(b.mergeContent().toSorted());
+    expect(a.bytes).toBeLessThanOrEqual(512 * 1024);
+    expect([0, 700, 1999].map((at) => a.get(keyOf(at)) !== undefined)).toEqual([false, true, true]);
+    expect((await fill(nodes[0].kv.ephemeral({ ttlMs: MINUTE }), 't')).count).toBe(69);
   });
 
   test('a stream of tokens keeps the size flat', async () => {

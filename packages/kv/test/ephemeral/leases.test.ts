@@ -12,6 +12,7 @@ const LEASE = {
   startedUnixMs: 1_700_000_000_000,
   endsUnixMs: 1_800_000_060_000,
   dropUnixMs: 1_800_000_090_000,
+  floorUnixMs: 1_750_000_000_000,
 };
 const of = (leases) => Leases.of(new Map(Object.entries(leases)));
 const merge = (ours, theirs) => ours.merge(theirs, { nowUnixMs: 0 }).value;
@@ -27,6 +28,7 @@ test('a merge is idempotent, commutative and associative, and its change has the
       startedUnixMs: random.int(2),
       endsUnixMs,
       dropUnixMs: endsUnixMs + random.int(3),
+      floorUnixMs: random.int(2),
     };
   };
   const same = (a, b) => expect(ephemeralCodec.canonical(a)).toEqual(ephemeralCodec.canonical(b));
@@ -45,7 +47,16 @@ test('the encoding is that of sync.proto, and no longer than the counted size', 
   const bytes = ephemeralCodec.encode(leases);
   const { json, member, writtenUnixMs: written, startedUnixMs: started } = LEASE;
   expect(type.toObject(type.decode(bytes), { longs: Number }).leases).toEqual([
-    { key: 'key', json, member, written, started, ends: LEASE.endsUnixMs, drop: LEASE.dropUnixMs },
+    {
+      key: 'key',
+      json,
+      member,
+      written,
+      started,
+      ends: LEASE.endsUnixMs,
+      drop: LEASE.dropUnixMs,
+      floor: LEASE.floorUnixMs,
+    },
   ]);
   expect(ephemeralCodec.decode(bytes).get('key')).toEqual(LEASE);
   expect(bytes.length).toBeLessThanOrEqual(leases.bytes);
