@@ -11,7 +11,7 @@ const HTTP_ANSWER_LIMIT_MS = 1000;
 /** Each remote and protocol is logged once in this time. */
 const LOG_INTERVAL_MS = 3_600_000;
 const PROBE_HINT =
-  'a newcomer checks why this member has refused it: give all members the same secret and label';
+  'a newcomer checks why this member has refused it: give all members the same secret, label and TLS settings';
 
 /** Turns away port scanners, health checks and others that speak another protocol. T-25 */
 export class ForeignConnections {
