@@ -1,5 +1,5 @@
 import type { SessionData } from 'express-session';
-import type { SessionMap, Soon } from './session-maps.ts';
+import { attempt, type SessionMap, type Soon } from './session-maps.ts';
 
 /** How many ended generations are listed besides the first. An older one is recognised by the copy that its save writes. */
 const RECENT_GENERATIONS = 3;
@@ -29,8 +29,6 @@ interface GenerationMaps {
   readonly sessions: SessionMap<SessionData>;
   readonly lineages: SessionMap<Lineage>;
   readonly copies: SessionMap<SessionData>;
-  /** Makes a write that may be left out if its map is full. */
-  readonly ifRoom: (write: () => Soon<unknown>) => Promise<unknown>;
 }
 
 /**
@@ -49,7 +47,7 @@ export class Generations {
 
   /** The current generation of a session. */
   viewOf(id: string): SessionView {
-    const { sessions, lineages, copies, ifRoom } = this.#maps;
+    const { sessions, lineages, copies } = this.#maps;
     const lineage = lineages.get(lineageKey(id));
     const stored = lineage && sessions.get(id);
     if (lineage === undefined || stored === undefined) return sessions;
@@ -61,7 +59,7 @@ export class Generations {
     const key = copyKey(id, lineage.current);
     const session = isCurrent ? stored : copies.get(key);
     const set: SessionView['set'] = (_id, json, ttlMs) =>
-      Promise.all([sessions.set(id, json, ttlMs), ifRoom(() => copies.set(key, json, ttlMs))]);
+      Promise.all([sessions.set(id, json, ttlMs), attempt(() => copies.set(key, json, ttlMs))]);
     return {
       get: () => session && { ...session },
       leftMs: () => (isCurrent ? sessions.leftMs(id) : copies.leftMs(key)),
@@ -77,7 +75,7 @@ export class Generations {
 
   /** Replaces a session. Ask {@link hasLost} when that is committed. */
   regenerate(id: string, { from, to, json, ttlMs, recordTtlMs }: Regeneration): Promise<unknown> {
-    const { sessions, lineages, copies, ifRoom } = this.#maps;
+    const { sessions, lineages, copies } = this.#maps;
     const key = lineageKey(id);
     const all = [...(lineages.get(key)?.ended ?? []), from];
     const ended = all.filter((_, at) => at === 0 || at >= all.length - RECENT_GENERATIONS);
@@ -85,8 +83,8 @@ export class Generations {
     return Promise.all([
       sessions.set(id, json, ttlMs),
       all.length > 1 && copies.delete(copyKey(id, from)),
-      ifRoom(() => lineages.set(key, lineage, Math.max(recordTtlMs, lineages.leftMs(key)))),
-      ifRoom(() => copies.set(copyKey(id, to), json, ttlMs)),
+      attempt(() => lineages.set(key, lineage, Math.max(recordTtlMs, lineages.leftMs(key)))),
+      attempt(() => copies.set(copyKey(id, to), json, ttlMs)),
     ]);
   }
 

@@ -40,6 +40,12 @@ export class LeasedMap<T> {
     return this.#replica.committed(this.#name, key);
   }
 
+  /** As {@link set} with the value `true`, for the record of a delete. See `MapReplica.mark`. */
+  mark(key: string, ttlMs: number): Promise<unknown> {
+    this.#replica.mark({ map: this.#name, key }, Math.ceil(ttlMs));
+    return this.#replica.committed(this.#name, key);
+  }
+
   /** As {@link set}. */
   delete(key: string): Promise<unknown> {
     checkKey(key);

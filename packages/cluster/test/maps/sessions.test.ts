@@ -2,6 +2,8 @@ import { promisify } from 'node:util';
 import type { SessionData } from 'express-session';
 import { expect, test } from 'vitest';
 import { type SessionStoreOptions, sessionStore } from '../../src/adapters/express-session.ts';
+import { MapLimitError } from '../../src/errors.ts';
+import { contextOf } from '../../src/peers/context.ts';
 import { type Process, World } from '../support/world.ts';
 
 const ANN = { cookie: { originalMaxAge: null }, user: 'ann' } as SessionData;
@@ -121,17 +123,47 @@ test('requests in quick succession are no writes', async () => {
   expect((await changes.next()).value).toMatchObject({ type: 'delete' });
 });
 
-test('logins leave no record, and logouts work when there is no room for theirs', async () => {
+test('logins leave no record, and logouts hold beyond the limits of a map', async () => {
   const world = new World();
-  const [a] = await world.start(['a'], { maps: { maxMapItems: 2 } });
-  const store = storeOf(world, a);
+  const [a, b] = await world.start(['a', 'b'], { maps: { maxMapItems: 2 } });
+  const [store, other] = [storeOf(world, a), storeOf(world, b)];
   await store.destroy('never saved');
   expect(await a.cluster.map('express-session:destroyed').size()).toBe(0);
   for (const id of ['1', '2', '3']) {
     await store.set(id, ANN);
+    const slower = await other.load(id);
     await store.destroy(id);
+    await other.set(id, slower);
     expect(await store.get(id)).toBeNull();
   }
+});
+
+test('a logout holds although the memory for writes was used up at the time', async () => {
+  const world = new World();
+  const [a, b] = await world.start(['a', 'b'], { memory: { maxBytes: 100_000 } });
+  const [store, other] = [storeOf(world, a), storeOf(world, b)];
+  await store.set('id', ANN);
+  const slower = await other.load('id');
+  const filler = a.cluster.map('filler');
+  await filler.set('large', 'x'.repeat(5000));
+  const fill = async () => {
+    for (let at = 0; ; at += 1) await filler.set(`${at}`, 0);
+  };
+  await expect(fill()).rejects.toThrow('memory.maxBytes');
+  await store.destroy('id');
+  await world.runtime.settle(filler.delete('large', { waitForReplicas: true }));
+  await other.set('id', slower);
+  expect(await store.get('id')).toBeNull();
+});
+
+test('a logout fails if even the reserve has no memory for its record', async () => {
+  const world = new World();
+  const [a] = await world.start(['a'], { memory: { maxBytes: 100_000 } });
+  const store = storeOf(world, a);
+  await store.set('id', ANN);
+  contextOf(a.cluster, 'test').memory.add(() => 200_000, false);
+  await expect(store.destroy('id')).rejects.toThrow(MapLimitError);
+  expect(await store.get('id')).toBeNull();
 });
 
 test('destroyUser ends the sessions of one user for good, and lets that user log in again', async () => {
@@ -174,6 +206,17 @@ test('a regenerated session outlasts later saves of the old one across a partiti
   cut[Symbol.dispose]();
   await world.runtime.runFor(120_000);
   for (const store of [one, other]) expect(await store.get('id')).toEqual(inGeneration('9', 'bob'));
+});
+
+test('a regeneration fails if there is no room to record it', async () => {
+  const world = new World();
+  const [a] = await world.start(['a'], { maps: { maxMapItems: 2 } });
+  const store = storeOf(world, a);
+  for (const id of ['first', 'second']) await store.set(id, inGeneration('0', 'ann'));
+  await store.compareAndSet('first', '0', inGeneration('1', 'nobody'));
+  await expect(store.compareAndSet('second', '0', inGeneration('1', 'nobody'))).rejects.toThrow(
+    'maps.maxMapItems is 2',
+  );
 });
 
 test('a member that knows only the map of sessions shares their regenerations', async () => {
