@@ -6,7 +6,7 @@ import { MemoryStore } from './memory-store.ts';
 const WAIT = { waitForReplicas: true };
 const REFUSAL = /holds the lineage (\S+), but the running cluster has the lineage \w{16}/;
 
-function operator() {
+function operator(tombstoneTtlMs = 10_000) {
   const world = new World();
   const settle = (promise) => world.runtime.settle(promise);
   const wait = (seconds) => world.runtime.runFor(seconds * 1000);
@@ -14,7 +14,7 @@ function operator() {
   async function start(store = empty(), peer = undefined, persist = {}) {
     const [process] = await world.start(['web'], {
       join: peer ? [peer.host] : [],
-      maps: { tombstoneTtlMs: 10_000 },
+      maps: { tombstoneTtlMs },
       persist: { store, peerWaitMs: 0, ...persist },
     });
     const { cluster } = process;
@@ -236,13 +236,38 @@ test.each(['at its start', 'later'])(
   },
 );
 
+test.each(['at its start', 'later'])(
+  'an unrelated file that joins %s is refused once the cluster is older than its tombstones',
+  async (when) => {
+    const { start, empty, wait } = operator();
+    const one = await start();
+    const other = await start(empty(), one);
+    await one.set('ann', 1);
+    await wait(6);
+    for (const replica of [one, other]) replica.kill();
+    await wait(1);
+    const first = await start();
+    await first.set('bob', 1);
+    await first.delete('ann');
+    await wait(20);
+    const second = await start(one.store, when === 'later' ? undefined : first);
+    await second.meet(first);
+    expect(await first.read()).toEqual({ bob: 1 });
+    const [, mergeLineage] = REFUSAL.exec(await second.ready().catch(String));
+    await second.stop();
+    await (await start(one.store, first, { mergeLineage })).ready();
+    expect(await first.read()).toEqual({ ann: 1, bob: 1 });
+  },
+);
+
 test.each([
   [2, 2, 'together'],
   [2, 3, 'apart'],
   [3, 1, 'together'],
   [1, 2, 'together'],
 ])('%i files are accepted after %i empty ones have started %s', async (before, added, how) => {
-  const { start, empty, wait } = operator();
+  // Starting apart takes longer than 10 s.
+  const { start, empty, wait } = operator(60_000);
   const old = [await start()];
   while (old.length < before) old.push(await start(empty(), old[0]));
   await old[0].set('ann', 1);

@@ -74,7 +74,7 @@ export class Admission {
     const isColdStart = !provenance.lineage && cluster.loaded === 0 && !evidence.hasLiveData();
     // Nothing is awaited between this test and the new timeline: a peer that is met in between would go unchecked.
     if (stored === undefined || isShared || isColdStart) return this.#accept(checkpoint, stored);
-    const accepted = acceptByLineage(stored, cluster);
+    const accepted = acceptByLineage(stored, cluster, tombstoneTtlMs);
     if (accepted && cluster.lineage && !cluster.isBlank)
       warnIfUnrelated(context.runtime, stored.lineage, cluster.lineage);
     const history = accepted ?? (await this.#examine(opened, stored, evidence));

@@ -84,7 +84,7 @@ export class LineageGuard implements LinkGuard {
     const { admission, mergeLineage } = this.#options;
     const [parent] = ours.past.at(-1) ?? [];
     if (parent === undefined || parent === mergeLineage) return true;
-    if (mayJoin(ours, theirs)) {
+    if (mayJoin(ours, theirs, this.#parts.tombstoneTtlMs)) {
       warnIfUnrelated(this.#parts.context.runtime, ours, theirs);
       return true;
     }

@@ -61,7 +61,11 @@ export class LineageError extends PersistError {
  * Accepts a database by its lineage alone. Returns the part of its history from which deletes may be inferred, or undefined if
  * its rows have to decide.
  */
-export function acceptByLineage(stored: StoredSide, cluster: ClusterSide): History | undefined {
+export function acceptByLineage(
+  stored: StoredSide,
+  cluster: ClusterSide,
+  tombstoneTtlMs: number,
+): History | undefined {
   const { lineage, loaded } = cluster;
   if (lineage === undefined) return undefined;
   const name = nameOf(stored.lineage);
@@ -72,8 +76,11 @@ export function acceptByLineage(stored: StoredSide, cluster: ClusterSide): Histo
   // With a file for each replica, the one that started first may have had a stale file, or have lost it.
   if (forkOf(stored.lineage, lineage) !== undefined)
     return stored.hasSiblings || lineage.hasSiblings ? stored.history : undefined;
-  const mayHaveLostFile = (stored.hasSiblings || cluster.databases > 1) && beganEmpty(lineage);
-  return mayHaveLostFile ? stored.history : undefined;
+  const [, , now] = lineage.current;
+  const isOneOfSeveral = stored.hasSiblings || cluster.databases > 1;
+  return isOneOfSeveral && mayHaveLostFile(lineage, now, tombstoneTtlMs)
+    ? stored.history
+    : undefined;
 }
 
 /** As {@link acceptByLineage}, for a database that nobody has written to since it left the cluster. Undefined is a refusal. */
@@ -88,13 +95,20 @@ export function acceptByRows(
 }
 
 /** Whether a cluster that has started apart from an older one began with data that the older one would have accepted. */
-export function mayJoin(younger: Lineage, older: Lineage): boolean {
-  const { past, hasSiblings } = younger;
+export function mayJoin(younger: Lineage, older: Lineage, tombstoneTtlMs: number): boolean {
+  const {
+    current: [, loadedAt],
+    past,
+    hasSiblings,
+  } = younger;
   if (missingFrom(timelinesOf(older), past).length === 0) return true;
   if (ranConcurrently(past, timelinesOf(older))) return false;
   if (forkOf(younger, older) !== undefined) return hasSiblings || older.hasSiblings;
   const isUpgrade = past.every(([, from, until]) => from === until);
-  return hasSiblings && (beganEmpty(older) || (isUpgrade && older.hasSiblings));
+  return (
+    hasSiblings &&
+    (mayHaveLostFile(older, loadedAt, tombstoneTtlMs) || (isUpgrade && older.hasSiblings))
+  );
 }
 
 /** For an accepted lineage. A new cluster that is given a stopped cluster's file looks like one that has lost its own. */
@@ -104,6 +118,15 @@ export function warnIfUnrelated({ log }: Runtime, accepted: Lineage, cluster: Li
     { lineage: nameOf(accepted), cluster: nameOf(cluster) },
     "merging stored maps into a cluster that began with an empty database, as after a lost volume; if none was lost, check that this process has its own cluster's database",
   );
+}
+
+/**
+ * Whether an unrelated file that was opened at a time may hold the data that a cluster has started without. Once the cluster's
+ * first tombstones can have expired, a merge could undo its deletes, so an operator has to decide.
+ */
+function mayHaveLostFile(cluster: Lineage, openedAt: number, tombstoneTtlMs: number): boolean {
+  const [, startedAt] = cluster.current;
+  return beganEmpty(cluster) && openedAt - startedAt < tombstoneTtlMs;
 }
 
 /** Whether a cluster has no data from before its cold start. Members that started apart add timelines, but later ones. */
