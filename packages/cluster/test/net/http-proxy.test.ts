@@ -126,6 +126,30 @@ test('a client cannot imitate the mark, and a handler never sees the token', asy
   }
 });
 
+test('a client cannot choose its address or replica with the mark of a logged request', async () => {
+  const { entry, owner } = pair;
+  let logged: string[] = [];
+  owner.server.prependOnceListener('request', ({ headers }) => {
+    logged = Object.entries(headers)
+      .filter(([name]) => name.startsWith('x-ml-'))
+      .map(([name, value]) => `${name}: ${value}`);
+  });
+  await pair.exchange([GET]);
+  expect(logged).toContain(`x-ml-forwarded-by: ${entry.cluster.self.id}`);
+  pair.serve = ({ socket }, response, id) => response.end(`<${id} ${socket.remoteAddress}>`);
+  const answer = await pair.exchange([GET, ...logged, 'X-Forwarded-For: 198.51.100.1']);
+  expect(answer).toContain(`<${owner.cluster.self.id} `);
+  expect(answer).toContain('127.0.0.1>');
+});
+
+test('a mark stays valid if a middleware before the router rewrites X-Forwarded-For', async () => {
+  pair.owner.server.prependOnceListener('request', ({ headers }) => {
+    headers['x-forwarded-for'] = '198.51.100.1';
+  });
+  pair.serve = ({ socket }, response) => response.end(`<${socket.remoteAddress}>`);
+  expect(await pair.exchange([GET])).toContain('<198.51.100.1>');
+});
+
 test('a forwarded request is handled where it arrives, even if its key differs there', async () => {
   const other = Array.from({ length: 99 }, (_, at) => `${at}`).find((key) =>
     pair.entry.cluster.isMine(key),

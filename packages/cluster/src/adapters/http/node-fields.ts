@@ -63,7 +63,7 @@ export function restoreClient(request: IncomingMessage): () => void {
   const { socket, headers } = request;
   const hops = String(headers['x-forwarded-for'] ?? '').split(', ');
   const value = hops.pop();
-  removeField(request, 'x-forwarded-for');
+  removeFields(request, 'x-forwarded-for');
   if (hops.length > 0) {
     const earlier = hops.join(', ');
     headers['x-forwarded-for'] = earlier;
@@ -74,12 +74,14 @@ export function restoreClient(request: IncomingMessage): () => void {
   return () => Reflect.deleteProperty(socket, 'remoteAddress');
 }
 
-export function removeField(request: IncomingMessage, name: string): void {
+export function removeFields(request: IncomingMessage, ...names: readonly string[]): void {
   // Node derives these two from the raw fields on first use, so they go first.
-  delete request.headers[name];
-  delete request.headersDistinct?.[name];
+  for (const name of names) {
+    delete request.headers[name];
+    delete request.headersDistinct?.[name];
+  }
   request.rawHeaders = pairs(request.rawHeaders)
-    .filter(([field]) => field.toLowerCase() !== name)
+    .filter(([field]) => !names.includes(field.toLowerCase()))
     .flat();
 }
 

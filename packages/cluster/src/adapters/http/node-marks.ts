@@ -1,18 +1,31 @@
 import { Buffer } from 'node:buffer';
-import { randomBytes, timingSafeEqual } from 'node:crypto';
+import { createHmac, randomBytes, timingSafeEqual } from 'node:crypto';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { MlError } from '@ml/runtime';
 import type { Cluster } from '../../api.ts';
 import type { ClusterMember } from '../../members/members.ts';
 import type { FeatureRequestOptions } from '../../messages/messages.ts';
-import { type Fields, removeField, restoreClient } from './node-fields.ts';
+import { type Fields, pairs, removeFields, restoreClient } from './node-fields.ts';
 
 /** Names the member that forwarded a request. */
 const SENDER = 'x-ml-forwarded-by';
-/** Proves it: a random token of that member, which only members can ask for. */
-const PROOF = 'x-ml-forward-token';
+const FORWARDED_FOR = 'x-forwarded-for';
+/**
+ * Proves it: an HMAC of the request's `X-Forwarded-For`, under a random key of that member, which only members can ask for.
+ * Headers can be read from a log or the network, so a proof must not vouch for any other address.
+ */
+const SIGNATURE = 'x-ml-forward-signature';
+/** The proof that members of 0.11.0 send and check: a fixed token. It counts only for a sender that has no key. */
+const TOKEN = 'x-ml-forward-token';
+/** With the body `key`, the answer is a {@link Credential}. A member of 0.11.0 asks without a body, and gets the token. */
 const TOPIC = '@ml/http/token';
-const TOKEN_LIMIT: FeatureRequestOptions = { defaultTimeoutMs: 1000 };
+const ANSWER_LIMIT: FeatureRequestOptions = { defaultTimeoutMs: 1000 };
+
+/** With what a member marks requests. A member of 0.11.0 has no key. */
+interface Credential {
+  readonly key?: string;
+  readonly token: string;
+}
 
 /** Requests whose mark was valid. One request can pass several routers of a process. */
 const verified = new WeakSet<IncomingMessage>();
@@ -20,35 +33,41 @@ const verified = new WeakSet<IncomingMessage>();
 /** Tells requests that a member forwarded from those of a client that imitates the mark. */
 export class Marks {
   readonly #cluster: Cluster;
-  readonly #tokens = new Map<string, Promise<string>>();
+  readonly #credentials = new Map<string, Promise<Credential | undefined>>();
 
   constructor(cluster: Cluster) {
     this.#cluster = cluster;
-    const token = randomBytes(16).toString('hex');
+    const own = { key: randomBytes(16).toString('hex'), token: randomBytes(16).toString('hex') };
     try {
-      cluster.handle(TOPIC, () => token);
+      cluster.handle(TOPIC, (wanted) => (wanted === 'key' ? own : own.token));
     } catch (error) {
-      // All routers of a member use the token of the first.
+      // All routers of a member use the credential of the first.
       if (!MlError.is(error, 'ML_CLUSTER_HANDLER_EXISTS')) throw error;
     }
   }
 
-  /** The fields that mark a request as forwarded by this member. */
-  async own(): Promise<Fields> {
+  /** Adds the fields that mark a request as forwarded by this member. */
+  async mark(fields: Fields): Promise<Fields> {
     const { self } = this.#cluster;
-    return { [SENDER]: self.id, [PROOF]: await this.#tokenOf(self) };
+    const { key = '', token = '' } = (await this.#credentialOf(self)) ?? {};
+    const signature = sign(key, String(fields[FORWARDED_FOR]));
+    return Object.assign(fields, { [SENDER]: self.id, [SIGNATURE]: signature, [TOKEN]: token });
   }
 
-  /** Whether a member forwarded the request. If so, restores its client. Removes the token, so that no handler can echo it. */
+  /** Whether a member forwarded the request. If so, restores its client. Removes the proofs, so that no handler can echo them. */
   async verify(request: IncomingMessage, response?: ServerResponse): Promise<boolean> {
     if (verified.has(request)) return true;
-    const { [SENDER]: id, [PROOF]: proof } = request.headers;
-    if (id === undefined && proof === undefined) return false;
-    removeField(request, PROOF);
+    const { [SENDER]: id, [SIGNATURE]: signature, [TOKEN]: token } = request.headers;
+    if ((id ?? signature ?? token) === undefined) return false;
+    removeFields(request, SIGNATURE, TOKEN);
     const sender = this.#cluster.members.find((member) => member.id === id);
-    const token = sender && (await this.#tokenOf(sender));
-    if (!token || !isSame(token, String(proof))) {
-      removeField(request, SENDER);
+    const credential = sender && (await this.#credentialOf(sender));
+    const isValid =
+      credential?.key === undefined
+        ? credential !== undefined && isSame(credential.token, String(token))
+        : isSame(sign(credential.key, forwardedForOf(request)), String(signature));
+    if (!isValid) {
+      removeFields(request, SENDER);
       return false;
     }
     verified.add(request);
@@ -58,23 +77,36 @@ export class Marks {
   }
 
   forget(id: string): void {
-    this.#tokens.delete(id);
+    this.#credentials.delete(id);
   }
 
-  /** Empty if the member does not tell it. The request is then routed like a client's. */
-  #tokenOf(member: ClusterMember): Promise<string> {
-    const token =
-      this.#tokens.get(member.id) ??
-      this.#cluster.request(member, TOPIC, undefined, TOKEN_LIMIT).then(String, () => {
-        this.forget(member.id);
-        return '';
-      });
-    this.#tokens.set(member.id, token);
-    return token;
+  /** Undefined if the member does not tell it. The request is then routed like a client's. */
+  #credentialOf(member: ClusterMember): Promise<Credential | undefined> {
+    const credential =
+      this.#credentials.get(member.id) ??
+      this.#cluster.request(member, TOPIC, 'key', ANSWER_LIMIT).then(
+        (answer): Credential => (typeof answer === 'string' ? { token: answer } : Object(answer)),
+        () => void this.forget(member.id),
+      );
+    this.#credentials.set(member.id, credential);
+    return credential;
   }
 }
 
-function isSame(token: string, proof: string): boolean {
-  const [wanted, given] = [Buffer.from(token), Buffer.from(proof)];
+/** HTTP drops the white space around a field's value. */
+function sign(key: string, forwardedFor: string): string {
+  return createHmac('sha256', key).update(forwardedFor.trim()).digest('base64url');
+}
+
+/** As it arrived. A middleware before the router may have rewritten the field in `headers`. */
+function forwardedForOf({ rawHeaders }: IncomingMessage): string {
+  return pairs(rawHeaders)
+    .filter(([name]) => name.toLowerCase() === FORWARDED_FOR)
+    .map(([, value]) => value)
+    .join(', ');
+}
+
+function isSame(expected: string, proof: string): boolean {
+  const [wanted, given] = [Buffer.from(expected), Buffer.from(proof)];
   return wanted.length === given.length && timingSafeEqual(wanted, given);
 }
