@@ -341,14 +341,15 @@ describe.each(SEEDS)('seed %i', (seed) => {
   });
 });
 
-test('two instances of Keyv 6 on one store get a warning', async () => {
-  const { processes, clusters } = await start(1);
-  const store = keyvStore(clusters[0]);
-  const warnings = ['prices', 'users'].map((namespace) => {
-    void new Keyv6({ store, namespace });
-    return warningsOf(processes[0]);
-  });
-  expect(warnings).toEqual([[], [expect.stringContaining('call keyvStore() for each')]]);
+test.each([
+  ['prices', 'users'],
+  ['prices', undefined],
+  [undefined, 'users'],
+])('a store refuses a second Keyv 6: %s, then %s', async (first, second) => {
+  const { clusters } = await start(1);
+  const store = keyvStore(clusters[0]).on('error', () => {});
+  void new Keyv6({ store, namespace: first });
+  expect(() => new Keyv6({ store, namespace: second })).toThrow('call keyvStore() for each');
 });
 
 test.each([

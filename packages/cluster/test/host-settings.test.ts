@@ -164,15 +164,6 @@ test.each([
     },
   ],
   [
-    'share a store',
-    'users',
-    'prices',
-    (cluster, second) => {
-      const store = keyvStore(cluster);
-      return ['prices', second].map((namespace) => new Keyv({ store, namespace }));
-    },
-  ],
-  [
     'the same namespace',
     'prices',
     'users',
