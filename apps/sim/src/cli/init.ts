@@ -120,7 +120,9 @@ async function deploymentOf(flags: Flags, context: CommandContext): Promise<Depl
   const known = rendered ?? configured;
   const warnings = [...(known?.warnings ?? [])];
   if (rendered && count !== undefined)
-    warnings.push('--nodes has no effect with manifests, which name the replicas.');
+    throw new SimUsageError(
+      '--nodes has no effect with manifests, which name the replicas: remove it',
+    );
   if (found && !rendered)
     warnings.push(
       'No workload of the manifests takes the data, so only their configuration was read.',

@@ -5,13 +5,7 @@ import { SimUsageError } from '../errors.ts';
 import { drawPlan } from '../swarm/plan.ts';
 import { type ReplayRecord, readReplay } from '../swarm/replay.ts';
 import { CANARIES, type Canary } from '../swarm/run.ts';
-import { Flags, type FlagTable } from './flags.ts';
-
-/** The arguments of `ml-sim replay` and `ml-sim shrink`. */
-export interface ReplayArguments {
-  readonly replay: ReplayRecord;
-  readonly out: string | undefined;
-}
+import type { Flags, FlagTable } from './flags.ts';
 
 /** `--canary` of all commands that run the swarm. */
 export const canaryFlag: FlagTable[string] = {
@@ -19,28 +13,23 @@ export const canaryFlag: FlagTable[string] = {
   help: `Inject a bug that must be found: ${CANARIES.join(' or ')}.`,
 };
 
-/** The flags of `ml-sim replay` and `ml-sim shrink`. */
+/** The flags that `ml-sim replay` and `ml-sim shrink` share. */
 export const replayFlags: FlagTable = {
   seed: { value: 'N', help: 'The seed of the run, instead of a file.' },
-  out: { value: 'FILE', help: 'Where shrink writes the smaller plan. replay ignores it.' },
   canary: canaryFlag,
 };
 
 /** Reads a plan from a file, or draws it from a seed. @throws {SimUsageError} */
-export function replayArguments(command: string, argv: readonly string[]): ReplayArguments {
-  const flags = new Flags(command, argv, replayFlags);
+export function replayOf(command: string, flags: Flags): ReplayRecord {
   const seed = flags.number('seed', { least: 0 });
   const [file, ...more] = flags.positionals;
   const canary = canaryOf(flags);
-  const out = flags.text('out');
-  if (seed !== undefined && file === undefined) {
-    return { replay: { canary, plan: drawPlan(seed) }, out };
-  }
+  if (seed !== undefined && file === undefined) return { canary, plan: drawPlan(seed) };
   if (seed !== undefined || file === undefined || more.length > 0) {
     throw new SimUsageError(`${command} takes either a file or --seed`);
   }
   const replay = readReplay(file, textOf(file));
-  return { replay: canary === undefined ? replay : { ...replay, canary }, out };
+  return canary === undefined ? replay : { ...replay, canary };
 }
 
 /** The value of --canary. @throws {SimUsageError} when there is no such canary */

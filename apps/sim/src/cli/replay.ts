@@ -1,6 +1,7 @@
 import { runPlan } from '../swarm/run.ts';
 import type { Command } from './command.ts';
-import { replayArguments, replayFlags } from './replay-arguments.ts';
+import { Flags } from './flags.ts';
+import { replayFlags, replayOf } from './replay-arguments.ts';
 import { failureText } from './swarm.ts';
 
 /** `ml-sim replay`: repeats one run of the swarm. */
@@ -9,9 +10,8 @@ export const replayCommand: Command = {
   args: '[file]',
   summary: 'Replay one run of the swarm',
   flags: replayFlags,
-  run: async (argv, { stdout, stderr }) => {
-    const { replay, out } = replayArguments('replay', argv);
-    if (out !== undefined) stderr('--out is ignored: replay writes no file. See ml-sim shrink.\n');
+  run: async (argv, { stdout }) => {
+    const replay = replayOf('replay', new Flags('replay', argv, replayFlags));
     stdout(`options ${JSON.stringify(replay.plan)}\n`);
     const outcome = await runPlan(replay.plan, { canary: replay.canary });
     const { failure, recoveredMs, virtualMs, events, traceSha256 } = outcome;

@@ -85,6 +85,14 @@ function expectFailure(result, reason: RegExp | string): void {
 }
 
 test.each([
+  [`${SERVERS}, behind_service: true`, /^behind_service: .*; remove it/],
+  [`${MEMBERS}, workload: { every: 1s }`, /^workload: .*no store; remove/],
+  [`${SERVERS}, workload: { from: 29s, every: 2s }`, /^workload: .*before its first write; /],
+])('an option that can have no effect fails the run: %s', async (world, reason) => {
+  expectFailure(await run(world, ''), reason);
+});
+
+test.each([
   'block: { from: node-0, to: node-1 }',
   'mode: one-way, break_link: { from: node-0, to: node-1 }',
 ])('over TCP, %s passes, and the reports say that it breaks both ways', async (entry) => {

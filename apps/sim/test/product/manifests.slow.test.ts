@@ -164,13 +164,14 @@ describe('ml-sim init on manifests', () => {
     ]);
   });
 
-  test('asks which of two products, and warns that it ignores --nodes', async () => {
+  test('asks which of two products, and refuses --nodes', async () => {
     const both = rendered([...CHARTS.Loki, ...CHARTS['Tempo 2']]);
     expect((await init(both)).err).toMatch(/both loki and tempo: choose one with --product/);
     expect((await init(both, '--product', 'tempo')).out).toContain('product: tempo');
-    expect((await init(both, '--product', 'tempo', '--nodes', '4')).err).toMatch(
-      /--nodes has no effect/,
-    );
+    expect(await init(both, '--product', 'tempo', '--nodes', '4')).toMatchObject({
+      code: 2,
+      err: expect.stringContaining('--nodes has no effect'),
+    });
   });
 
   test('assumes the pods if the workloads that take the data are missing', async () => {
