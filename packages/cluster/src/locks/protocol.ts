@@ -17,6 +17,8 @@ import type { Intent, Refusal, Reply, Request } from './core/messages.ts';
 export const CONSENSUS_TOPIC = '@ml/locks/1';
 export const HANDSHAKE_TOPIC = '@ml/locks';
 export const VERSION = 1;
+/** What a member with a store gives as its version. Like any other version than {@link VERSION}, it keeps the member out of the group. */
+export const STORE_VERSION = 0;
 
 const OPERATIONS: readonly Ticket['operation'][] = ['wait', 'grant', 'drop'];
 const INTENTS: readonly Intent['type'][] = ['acquire', 'try', 'declare', 'release'];
