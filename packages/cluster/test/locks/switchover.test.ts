@@ -73,6 +73,16 @@ test('a member with a store says why it waits, and outwaits a lost member withou
   expect(await tryOther()).not.toBeNull();
 });
 
+test('a member with a store logs why `ifAvailable` gives it no lock', async () => {
+  const fleet = new Fleet({ once: () => undefined });
+  const [process, rival] = await fleet.start(2);
+  const locks = process.cluster.locks({ store: memoryStore() });
+  rival.cluster.locks();
+  await fleet.wait(5);
+  expect(await fleet.runtime.settle(locks.acquire('a', { ifAvailable: true }))).toBeNull();
+  expect(fleet.logged.filter((line) => line.includes('without the store'))).toHaveLength(1);
+});
+
 test('a hung member delays the first lock of a store by 2 s at most, and does not make it taken', async () => {
   const fleet = new Fleet({ once: () => undefined });
   const [process, hung] = await fleet.start(2);
