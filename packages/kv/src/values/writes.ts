@@ -1,6 +1,7 @@
 import type { KvClient } from '../client/client.ts';
 import { after, writtenItem } from '../codecs/lww-item.ts';
 import { LwwMap, mapOf, tableOf } from '../codecs/lww-map.ts';
+import { StoreFullError } from '../errors.ts';
 import { VALUES_KEY } from './codec.ts';
 import type { ValueIndex } from './value-index.ts';
 
@@ -27,8 +28,20 @@ export async function storeValues(
       admitted.set(write.name, write);
     }
   } finally {
-    if (admitted.size > 0)
-      await client.cas(VALUES_KEY, (map = new LwwMap()) => withWrites(map, [...admitted.values()]));
+    if (admitted.size > 0) await store(client, [...admitted.values()]);
+  }
+}
+
+async function store(
+  client: KvClient<LwwMap<unknown>>,
+  writes: readonly ValueWrite[],
+): Promise<void> {
+  try {
+    await client.cas(VALUES_KEY, (map = new LwwMap()) => withWrites(map, writes));
+  } catch (error) {
+    if (writes.length === 1 || !(error instanceof StoreFullError)) throw error;
+    // A full store refuses a CAS as a whole, although the first writes may fit.
+    for (const write of writes) await store(client, [write]);
   }
 }
 
