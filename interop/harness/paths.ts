@@ -1,3 +1,4 @@
+import { mkdirSync, mkdtempSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
@@ -25,3 +26,9 @@ export const FROM_SOURCE: readonly string[] = [
   // Vitest's global setup has no `import.meta.resolve`.
   pathToFileURL(createRequire(import.meta.url).resolve('tsx')).href,
 ];
+
+/** Makes a new folder in {@link BUILD_DIR}. Programs in it can import the dependencies of the interop workspace. */
+export function newBuildFolder(name: string): string {
+  mkdirSync(BUILD_DIR, { recursive: true });
+  return mkdtempSync(join(BUILD_DIR, `${name}-`));
+}

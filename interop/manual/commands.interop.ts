@@ -3,7 +3,6 @@ import { once } from 'node:events';
 import {
   existsSync,
   mkdirSync,
-  mkdtempSync,
   readdirSync,
   readFileSync,
   rmSync,
@@ -19,7 +18,7 @@ import { codeBlocks, commandsOf } from '../../tools/code-blocks.ts';
 import { BUILD_LIMIT_MS, goBinary, serverMain } from '../harness/build.ts';
 import { eventually } from '../harness/eventually.ts';
 import { GoPeers } from '../harness/go-peer.ts';
-import { BUILD_DIR, REPOSITORY_DIR } from '../harness/paths.ts';
+import { newBuildFolder, REPOSITORY_DIR } from '../harness/paths.ts';
 import { Terminals } from '../harness/terminals.ts';
 
 const read = (page: string) => readFileSync(join(REPOSITORY_DIR, page), 'utf8');
@@ -70,7 +69,7 @@ let project = '';
 
 beforeAll(async () => {
   await Promise.all([serverMain(), goBinary('peer')]);
-  project = mkdtempSync(join(BUILD_DIR, 'project-'));
+  project = newBuildFolder('project');
   mkdirSync(join(project, 'node_modules/.bin'), { recursive: true });
   for (const app of ['server', 'sim']) {
     const program = join(REPOSITORY_DIR, `apps/${app}/bin/ml-${app}.js`);

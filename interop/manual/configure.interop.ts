@@ -1,6 +1,6 @@
 // Runs every block of the guide "Configure memberlist": each flag, YAML and program form must join a real seed.
 import { readFileSync } from 'node:fs';
-import { copyFile, mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { copyFile, mkdir, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { execPath } from 'node:process';
 
@@ -14,7 +14,7 @@ import { Cleanup } from '../harness/cleanup.ts';
 import { eventually } from '../harness/eventually.ts';
 import { ManagedProcess } from '../harness/managed-process.ts';
 import { Namespace } from '../harness/netns.ts';
-import { BUILD_DIR, REPOSITORY_DIR } from '../harness/paths.ts';
+import { newBuildFolder, REPOSITORY_DIR } from '../harness/paths.ts';
 import { Prometheus } from '../harness/prometheus.ts';
 
 const page = readFileSync(join(REPOSITORY_DIR, 'docs/guides/configure-memberlist.md'), 'utf8');
@@ -74,8 +74,7 @@ beforeAll(async () => {
     await namespace.exec('ip', 'address', 'add', `10.0.0.${last}/32`, 'dev', 'lo');
   }
   // Below interop/, so that the programs find the packages.
-  await mkdir(BUILD_DIR, { recursive: true });
-  folder = await mkdtemp(join(BUILD_DIR, 'configure-'));
+  folder = newBuildFolder('configure');
   cleanup.defer(() => rm(folder, { recursive: true }));
   await mkdir(join(folder, 'tls'));
   for (const file of ['named.pem', 'named-key.pem', 'ca.pem']) {

@@ -1,9 +1,9 @@
-import { mkdtempSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
+import { readFileSync, rmSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, expect, onTestFinished, test } from 'vitest';
 import { codeBlocks } from '../../tools/code-blocks.ts';
 import { BUILD_LIMIT_MS, serverMain } from '../harness/build.ts';
-import { BUILD_DIR, REPOSITORY_DIR } from '../harness/paths.ts';
+import { newBuildFolder, REPOSITORY_DIR } from '../harness/paths.ts';
 import { Terminals } from '../harness/terminals.ts';
 
 beforeAll(async () => void (await serverMain()), BUILD_LIMIT_MS);
@@ -11,7 +11,7 @@ beforeAll(async () => void (await serverMain()), BUILD_LIMIT_MS);
 test("sidecar.md as written: values spread, and a killed service's key moves within 10 s", {
   timeout: 120_000,
 }, async () => {
-  const folder = mkdtempSync(join(BUILD_DIR, 'sidecar-'));
+  const folder = newBuildFolder('sidecar');
   onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
   symlinkSync(join(REPOSITORY_DIR, 'apps/server/bin/ml-server.js'), join(folder, 'ml-server'));
   const blocks = codeBlocks(readFileSync(join(REPOSITORY_DIR, 'docs/guides/sidecar.md'), 'utf8'));

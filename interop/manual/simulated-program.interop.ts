@@ -1,4 +1,4 @@
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execPath, kill } from 'node:process';
 import { simulate } from '@ml/sim/test';
@@ -7,7 +7,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { codeBlocks } from '../../tools/code-blocks.ts';
 import { eventually } from '../harness/eventually.ts';
 import { ManagedProcess } from '../harness/managed-process.ts';
-import { BUILD_DIR, REPOSITORY_DIR } from '../harness/paths.ts';
+import { newBuildFolder, REPOSITORY_DIR } from '../harness/paths.ts';
 import { freePort } from '../harness/ports.ts';
 
 const COUNTERS = join(REPOSITORY_DIR, 'apps/sim/test/program/programs/counters.mjs');
@@ -92,8 +92,7 @@ test('a deploy has the same outcome in the simulator and on real processes', asy
 test('the guide finds its bug as it says, and its fix holds', async () => {
   const guide = readFileSync(join(REPOSITORY_DIR, 'docs/guides/test-your-program.md'), 'utf8');
   // Inside this workspace, so that its packages resolve.
-  mkdirSync(BUILD_DIR, { recursive: true });
-  const cwd = mkdtempSync(join(BUILD_DIR, 'guide-'));
+  const cwd = newBuildFolder('guide');
   onTestFinished(() => rmSync(cwd, { recursive: true }));
   const node = async (...args: string[]) => {
     const options = { name: 'the guide', command: execPath, args, cwd };

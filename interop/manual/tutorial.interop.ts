@@ -1,12 +1,12 @@
 /** Follows the tutorial. Its packages come from this workspace: interop/packaging covers their installation. */
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 
 import { codeBlocks, linesOf } from '../../tools/code-blocks.ts';
 import { BUILD_LIMIT_MS, serverMain } from '../harness/build.ts';
 import { eventually } from '../harness/eventually.ts';
-import { BUILD_DIR, REPOSITORY_DIR } from '../harness/paths.ts';
+import { newBuildFolder, REPOSITORY_DIR } from '../harness/paths.ts';
 import { Terminals } from '../harness/terminals.ts';
 
 const tutorial = readFileSync(join(REPOSITORY_DIR, 'docs/guides/tutorial.md'), 'utf8');
@@ -19,7 +19,7 @@ let project = '';
 
 beforeAll(async () => {
   await serverMain();
-  project = mkdtempSync(join(BUILD_DIR, 'tutorial-'));
+  project = newBuildFolder('tutorial');
   mkdirSync(join(project, 'node_modules/.bin'), { recursive: true });
   const sim = join(REPOSITORY_DIR, 'apps/sim/bin/ml-sim.js');
   symlinkSync(sim, join(project, 'node_modules/.bin/ml-sim'));

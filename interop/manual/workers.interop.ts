@@ -1,12 +1,12 @@
 /** Follows the tutorial of the single packages, which come from this workspace. */
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 
 import { codeBlocks, linesOf } from '../../tools/code-blocks.ts';
 import { BUILD_LIMIT_MS, serverMain } from '../harness/build.ts';
 import { eventually } from '../harness/eventually.ts';
-import { BUILD_DIR, REPOSITORY_DIR } from '../harness/paths.ts';
+import { newBuildFolder, REPOSITORY_DIR } from '../harness/paths.ts';
 import { Terminals } from '../harness/terminals.ts';
 
 const tutorial = readFileSync(join(REPOSITORY_DIR, 'docs/guides/workers.md'), 'utf8');
@@ -18,7 +18,7 @@ let project = '';
 
 beforeAll(async () => {
   await serverMain();
-  project = mkdtempSync(join(BUILD_DIR, 'workers-'));
+  project = newBuildFolder('workers');
   mkdirSync(join(project, 'node_modules/.bin'), { recursive: true });
   for (const app of ['server', 'sim']) {
     const bin = join(REPOSITORY_DIR, `apps/${app}/bin/ml-${app}.js`);
