@@ -206,16 +206,18 @@ groups:
           runbook_url: docs/guides/runbooks.md#mlstorehalffull
 
       - alert: MlStoreFull
+        # A store can refuse its own writes from this ratio on: rings have a reserve, and the ratio can be a sixteenth too low.
         # The series of rejections appears only with the first one, which increase() does not see.
         expr: >-
-          increase(ml_kv_rejected_pairs_total{reason="too_many_keys"}[10m]) > 0
+          ml_kv_store_fill_ratio >= 0.875
+          or on (job, instance) increase(ml_kv_rejected_pairs_total{reason="too_many_keys"}[10m]) > 0
           or on (job, instance) (
             ml_kv_rejected_pairs_total{reason="too_many_keys"} > 0 unless ml_kv_rejected_pairs_total offset 10m
           )
         labels:
           severity: critical
         annotations:
-          summary: "The store of {{ $labels.instance }} has no room for the values of its peers"
+          summary: "The store of {{ $labels.instance }} is full, or nearly so"
           runbook_url: docs/guides/runbooks.md#mlstorefull
 
       - alert: MlValuesNotSaved

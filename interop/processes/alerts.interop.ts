@@ -55,7 +55,8 @@ interface Trouble {
 const troubles: readonly Trouble[] = [
   {
     when: 'a node was stopped',
-    alerts: ['MlNodeDown', 'MlRolloutStuck'],
+    // To the ring, that is a scale-down.
+    alerts: ['MlNodeDown'],
     breakIt: async ({ cluster, members: [, , , d], targets }) => {
       await cluster.during(d.member.leave());
       targets.set('d', undefined);
