@@ -92,7 +92,15 @@ test('no program of the README, no command of the console guide and no example i
     existsSync(join(REPOSITORY_DIR, 'examples', name, 'README.md')),
   );
   // These have tests of their own.
-  const others = ['service', 'redis-streams', 'fastify', 'hono', 'nestjs', 'nextjs'];
+  const others = [
+    'service',
+    'small-services',
+    'redis-streams',
+    'fastify',
+    'hono',
+    'nestjs',
+    'nextjs',
+  ];
   expect(new Set(examples)).toEqual(new Set([...Object.keys(EXAMPLES), ...others]));
 });
 
