@@ -51,27 +51,33 @@ test(`a values file opens after each of ${KILLS} kills during a save`, {
   }
 });
 
-test.skipIf(process.getuid() !== 0)(
-  'a mounted file is written in place, and survives a full disk',
-  async () => {
-    const mount = (...args: string[]) => {
-      execFileSync('mount', args);
-      onTestFinished(() => void execFileSync('umount', args.slice(-1)));
-    };
-    const [volume, path] = [scratchFolder(), join(scratchFolder(), 'my values')];
-    mount('-t', 'tmpfs', '-o', 'size=16k', 'tmpfs', volume);
-    for (const file of [join(volume, 'values'), path]) writeFileSync(file, '');
-    mount('--bind', join(volume, 'values'), path);
-    {
-      await using kv = await open(path);
-      const set = (length: number) => kv.values().set('k', 'x'.repeat(length), { durable: true });
-      await set(9000);
-      await set(3);
-      await expect(set(60_000)).rejects.toThrow('ENOSPC');
-    }
+const mount = (...args: string[]) => {
+  execFileSync('mount', args);
+  onTestFinished(() => void execFileSync('umount', args.slice(-1)));
+};
+
+test.skipIf(process.getuid() !== 0)('a mounted file is refused', async () => {
+  const [source, path] = [join(scratchFolder(), 'values'), join(scratchFolder(), 'my values')];
+  for (const file of [source, path]) writeFileSync(file, '');
+  mount('--bind', source, path);
+  await expect(open(path)).rejects.toThrow('mount that folder instead of the file');
+});
+
+test.skipIf(process.getuid() !== 0)('a values file survives a full disk', async () => {
+  const volume = scratchFolder();
+  const path = join(volume, 'values');
+  mount('-t', 'tmpfs', '-o', 'size=32k', 'tmpfs', volume);
+  {
+    await using kv = await open(path);
+    const set = (length: number) => kv.values().set('k', 'x'.repeat(length), { durable: true });
+    await set(9000);
+    await set(3);
+    await expect(set(60_000)).rejects.toThrow('ENOSPC');
+  }
+  {
     await using next = await open(path);
     expect(await next.values().get('k')).toBe('xxx');
-    execFileSync('mount', ['-o', 'remount,ro,bind', path]);
-    await expect(open(path)).rejects.toThrow('EROFS');
-  },
-);
+  }
+  execFileSync('mount', ['-o', 'remount,ro', volume]);
+  await expect(open(path)).rejects.toThrow('a writable folder');
+});
