@@ -63,9 +63,9 @@ describe.each(RELEASES)('files written by %s', (commit) => {
     expect(old.output).toContain('cluster_label: shop');
     writeFileSync(file, old.output);
     const now = runProgram(REPOSITORY_DIR, ['ml-server', '-print.config', `-config.file=${file}`]);
-    // An option that is gone, and the defaults that are no consent to an open member.
+    // Two options that are gone, and the defaults that are no consent to an open member.
     const dropped =
-      /^ +(join_wait: |tls_require_client_cert: false|tls_allowed_names: \[\]|file: "")/;
+      /^ +(join_wait: |sender_percent: 1$|tls_require_client_cert: false|tls_allowed_names: \[\]|file: "")/;
     const kept = old.output.split('\n').filter((line) => !dropped.test(line));
     expect(now.output.split('\n')).toEqual(expect.arrayContaining(kept));
     if (old.output.includes('tls_require_client_cert'))
