@@ -108,6 +108,13 @@ export class DuplicateWatch {
     return !this.#registersAtOnce || [...this.#others.values()].some((one) => one.heartbeats > 0);
   }
 
+  /** What is left of the wait that {@link start} has begun. 0 once the other process has proved to run. */
+  get startWaitMs(): number {
+    const unproven = [...this.#others.values()].find(({ heartbeats }) => heartbeats === 0);
+    if (unproven === undefined) return 0;
+    return Math.max(0, unproven.silentSince + this.#quietMs - this.#runtime.clock.now());
+  }
+
   /**
    * Looks at the entry that the ring holds before this process registers at `addr`.
    * @returns how long to wait before taking that entry over; `undefined` if this process may write at once
@@ -209,8 +216,16 @@ export class DuplicateWatch {
     const { id, addr, heartbeatUnixS } = entry;
     if (heartbeatUnixS <= (this.#newest.get(addr) ?? -1)) return false;
     this.#newest.set(addr, heartbeatUnixS);
-    const heartbeats = (this.#others.get(addr)?.heartbeats ?? 0) + 1;
-    this.#others.set(addr, { entry, silentSince: clock.now(), heartbeats });
+    const now = clock.now();
+    const before = this.#others.get(addr)?.heartbeats;
+    // A heartbeat that arrives so soon after our start may be the last one before a crash. It proves no more than the
+    // entry that `start()` has found, so the same wait begins again.
+    if (before === 0 && !this.#registersAtOnce && now < this.#claimedAt + VECTOR_MARGIN_MS) {
+      this.#others.set(addr, { entry, silentSince: now + VECTOR_MARGIN_MS, heartbeats: 0 });
+      return false;
+    }
+    const heartbeats = (before ?? 0) + 1;
+    this.#others.set(addr, { entry, silentSince: now, heartbeats });
     if (heartbeats !== PROOF_HEARTBEATS) return true;
     this.#isStandby ||= isOlder(entry, own);
     log.error(
