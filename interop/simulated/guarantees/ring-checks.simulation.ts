@@ -57,7 +57,7 @@ test.each([
     'remembers owners for good',
     {
       change:
-        'const [known, owner] = [new Map(), ring.owner.bind(ring)]; ring.owner = (key) => known.get(key) ?? known.set(key, owner(key)).get(key);',
+        'const [known, owner] = [new Map(), ring.owner.bind(ring)]; ring.owner = (key) => known.get(key.position) ?? known.set(key.position, owner(key)).get(key.position);',
     },
     'an instance that leaves, crashes or is cut off loses its keys in time',
   ],
