@@ -95,6 +95,40 @@ test('a handover that does not wait fails, although it overlaps for less than a 
   expect(failed).toEqual([IN_ORDER]);
 });
 
+const CLOSES_WITHOUT_LEAVING = 'stop = () => ring.close().then(() => kv.close());';
+
+test.each([
+  ['is removed and added again', '{}'],
+  ['moves away and back', '{ balance: true }'],
+])('the wait for a silent member starts anew if a key %s between samples', async (_, options) => {
+  const { code, out, failed } = await run(`${CLOSES_WITHOUT_LEAVING}
+    const tasks = ring.runPerKey(keys, poll, ${options});
+    const flicker = async () => {
+      await sleep(2000 - (Date.now() % 2000) + 100);
+      tasks.setKeys(keys.slice(12));
+      await sleep(10);
+      tasks.setKeys(keys);
+      flicker();
+    };
+    flicker();`);
+  expect([code, failed], out).toEqual([0, []]);
+});
+
+test('a handover that waits too long for a silent member fails', async () => {
+  const { out, failed } = await run(`${CLOSES_WITHOUT_LEAVING}
+    const hold = kv.port.tasks.hold.bind(kv.port.tasks);
+    kv.port.tasks.hold = (request) => {
+      let delayMs = 0;
+      const held = hold({ ...request, onPassedOver: () => (delayMs = 2000) });
+      return { ...held, acquire: (go) => held.acquire(() => setTimeout(go, delayMs)) };
+    };
+    ring.runPerKey(keys, poll);`);
+  expect([failed, out]).toEqual([
+    [ONE_TASK],
+    expect.stringContaining('waited for a silent member'),
+  ]);
+});
+
 test('a worker that replaces its call passes, with a warning that it exits without leaving', async () => {
   const { code, out, warnings } = await run(`
     stop = async () => {};

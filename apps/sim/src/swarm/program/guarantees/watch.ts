@@ -22,6 +22,8 @@ export interface Finding {
   readonly limitMs: number;
   /** Whether it must stay right once it has been, for as long as the rule reports it. */
   readonly staysRight?: boolean;
+  /** Whether it has ended and come back since the last sample, so that its time starts anew. */
+  readonly isNew?: boolean;
 }
 
 /** One guarantee. */
@@ -75,8 +77,9 @@ export class GuaranteeWatch {
     if (this.violations.has(rule)) return;
     const before = this.#histories.get(rule);
     const histories = new Map<string, History>();
-    for (const { text, isWrong, limitMs, staysRight = false } of rule.judge(sample)) {
-      const { wrongSinceMs: sinceMs = now, wasRight = false } = before?.get(text) ?? {};
+    for (const { text, isWrong, limitMs, staysRight = false, isNew } of rule.judge(sample)) {
+      const history = isNew ? undefined : before?.get(text);
+      const { wrongSinceMs: sinceMs = now, wasRight = false } = history ?? {};
       histories.set(text, {
         wrongSinceMs: isWrong ? sinceMs : undefined,
         wasRight: wasRight || !isWrong,
