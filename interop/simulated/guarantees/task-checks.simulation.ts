@@ -129,6 +129,18 @@ test('a handover that waits too long for a silent member fails', async () => {
   ]);
 });
 
+test("a slow handover counts towards the time for a crashed instance's keys", async () => {
+  const { failed } = await run(`
+    const hold = kv.port.tasks.hold.bind(kv.port.tasks);
+    kv.port.tasks.hold = (request) => {
+      const isFailover = ring.ring.instances.some(({ addr }) => request.hasExpired(addr));
+      const held = hold(request);
+      return { ...held, acquire: (go) => held.acquire(() => setTimeout(go, isFailover ? 12_000 : 0)) };
+    };
+    ring.runPerKey(keys, poll, { balance: true });`);
+  expect(failed).toContain(FAILOVER);
+});
+
 test('a worker that replaces its call passes, with a warning that it exits without leaving', async () => {
   const { code, out, warnings } = await run(`
     stop = async () => {};

@@ -37,7 +37,7 @@ export const TASK_RULES: readonly Rule[] = [
         const lost = network.processes.filter((one) => !heard.has(one)).length;
         for (const key of dueKeys(viewer, side).filter((one) => lacksTask(one, viewer, side))) {
           const text = `${key} had no task near ${viewer.id}, with ${lost} processes lost,`;
-          yield { ...wrong(text, failoverMs(viewer)), isNew: isNewlyAwaited(key, side) };
+          yield { ...wrong(text, failoverMs(viewer)), isNew: isAwaitedAgain(key, side) };
         }
       }
     },
@@ -57,7 +57,7 @@ export const TASK_RULES: readonly Rule[] = [
             : `still ran the task of ${key}, which it had lost,`;
           const isHandedOver = !isDue || waiting.has(key);
           const limitMs = HANDOVER_MS + (isHandedOver ? drainMs : 0);
-          yield { ...wrong(`${id} ${text}`, limitMs), isNew: isNewlyAwaited(key, [worker]) };
+          yield { ...wrong(`${id} ${text}`, limitMs), isNew: isAwaitedAgain(key, [worker]) };
         }
       }
     },
@@ -158,12 +158,12 @@ function gapOf(
   if (delayed === undefined) return wrong(`${key} had no task`, limitMs);
   // The owner is part of the text, so that a further move starts the time anew.
   const text = `${key} had no task while ${delayed.id} waited for a silent member`;
-  return { ...wrong(text, limitMs + SILENCE_MS), isNew: isNewlyAwaited(key, [delayed]) };
+  return { ...wrong(text, limitMs + SILENCE_MS), isNew: isAwaitedAgain(key, [delayed]) };
 }
 
 /** A key that is removed and added again, or moves away and back, needs a new handover. */
-function isNewlyAwaited(key: string, workers: readonly Worker[]): boolean {
-  return workers.some(({ newlyWaiting }) => newlyWaiting.has(key));
+function isAwaitedAgain(key: string, workers: readonly Worker[]): boolean {
+  return workers.some(({ waitingAgain }) => waitingAgain.has(key));
 }
 
 /** The keys that all instances were given. With `balance`, one that differs can misplace any other, so then none is due. */

@@ -13,8 +13,8 @@ export interface Worker extends RingView {
   readonly unserved: ReadonlySet<string>;
   /** With `handover`: the keys whose task waits for another member. */
   readonly waiting: ReadonlySet<string>;
-  /** Those of `waiting` that it has got, or lost and got back, since the last sample. */
-  readonly newlyWaiting: ReadonlySet<string>;
+  /** Those of `waiting` that it has lost and got back since the last sample. */
+  readonly waitingAgain: ReadonlySet<string>;
   /** {@link TaskCall.overlaps} since the last sample. */
   readonly overlaps: ReadonlyMap<string, string>;
 }
@@ -80,8 +80,8 @@ function workerOf(view: RingView, call: TaskCall | undefined): Worker {
   const keysThatAre = (wanted: string): readonly string[] =>
     call?.handle.list().flatMap(({ key, state }) => (state === wanted ? [key] : [])) ?? [];
   const waiting = new Set(handover && keysThatAre('waiting'));
-  const newlyWaiting = new Set([...waiting].filter((key) => call?.disowned.has(key)));
-  call?.disowned.clear();
+  const waitingAgain = new Set([...waiting].filter((key) => call?.lostKeys.has(key)));
+  call?.lostKeys.clear();
   const overlaps = new Map(call?.overlaps);
   call?.overlaps.clear();
   // A process that closes its tasks to shut down answers for their keys until it has left the ring.
@@ -93,7 +93,7 @@ function workerOf(view: RingView, call: TaskCall | undefined): Worker {
     keys: isOver ? new Set() : call.keys(),
     unserved: new Set(counts.size + waiting.size >= maxTasks ? keysThatAre('unserved') : []),
     waiting,
-    newlyWaiting,
+    waitingAgain,
     overlaps,
     ...view,
   };

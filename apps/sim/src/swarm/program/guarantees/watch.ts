@@ -22,7 +22,7 @@ export interface Finding {
   readonly limitMs: number;
   /** Whether it must stay right once it has been, for as long as the rule reports it. */
   readonly staysRight?: boolean;
-  /** Whether it has ended and come back since the last sample, so that its time starts anew. */
+  /** Whether it has ended and come back since the last sample, so that its history is forgotten. */
   readonly isNew?: boolean;
 }
 
