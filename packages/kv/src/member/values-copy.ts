@@ -1,4 +1,5 @@
 import type { Member, Memberlist } from '@ml/gossip';
+import { ANSWER_LIMIT_MS, isUnanswered } from '@ml/gossip/internal';
 import type { Runtime } from '@ml/runtime';
 import type { Address } from '@ml/transport';
 import { formatAddress } from '@ml/transport/internal';
@@ -33,6 +34,8 @@ export class ValuesCopy implements Disposable {
   readonly #askedAt = new Map<string, number>();
   readonly #inFlight = new Set<string>();
   readonly #answered = new Set<string>();
+  /** The holders that have accepted a pull's connection without answering in time. Further pulls wait longer. G-79 */
+  readonly #busy = new Set<string>();
   #copies = 0;
   #ticks: Disposable | undefined;
   #isOver: boolean = false;
@@ -96,10 +99,12 @@ export class ValuesCopy implements Disposable {
     this.#askedAt.set(name, this.#runtime.clock.now());
     this.#inFlight.add(name);
     try {
-      const pairs = decodePairs(splitPairs(await memberlist.pullState(holder)));
+      const limit = this.#busy.has(name) ? { timeoutMs: ANSWER_LIMIT_MS } : {};
+      const pairs = decodePairs(splitPairs(await memberlist.pullState(holder, limit)));
       if (pairs.some(({ pair }) => isPrivateCodec(pair.codec))) this.#copies += 1;
       this.#answered.add(name);
     } catch (err) {
+      if (isUnanswered(err)) this.#busy.add(name);
       this.#runtime.log.debug({ member: name, err }, 'the values of a member could not be pulled');
     }
     this.#inFlight.delete(name);

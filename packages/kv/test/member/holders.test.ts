@@ -1,4 +1,4 @@
-import { afterEach, describe, expect, test } from 'vitest';
+import { afterEach, describe, expect, test, vi } from 'vitest';
 import { jsonLww } from '../../src/index.ts';
 import { holdsValues } from '../../src/sync/protocol.ts';
 import { utf8 } from '../support/bytes.ts';
@@ -74,6 +74,28 @@ describe('a newcomer whose seed holds no values', () => {
     expect(newcomer.kv.waitingFor).toMatch(/hold no values.*node-2/);
     cut[Symbol.dispose]();
     expect(await readAll(newcomer)).toEqual(ALL);
+  });
+
+  test('gets them from a holder that needs longer than the stream timeout to answer', async () => {
+    const seed = await cluster.start(REFUSING);
+    const transportAt = cluster.network.transport.bind(cluster.network);
+    vi.spyOn(cluster.network, 'transport').mockImplementationOnce((address) => {
+      const transport = transportAt(address);
+      const listen = transport.listen.bind(transport);
+      transport.listen = ({ onPacket, onStream }) =>
+        listen({
+          onPacket,
+          onStream: (stream) => void cluster.runtime.timers.after(9000, () => onStream(stream)),
+        });
+      return transport;
+    });
+    const holder = await cluster.start(through(seed));
+    await cluster.settle(holder.kv.values().set('plan', 'large'));
+    await cluster.runtime.runFor(5000);
+    const { kv } = await cluster.start(through(seed));
+    await cluster.runtime.runFor(12_000);
+    expect(kv.waitingFor).toBeUndefined();
+    expect(await cluster.settle(kv.values().get('plan'))).toBe('large');
   });
 
   test('takes no other newcomer for the holder', async () => {
