@@ -8,12 +8,12 @@ packages:
   # Next.js is large, so that example has a lockfile of its own.
   - "!examples/nextjs"
 catalog:
-  "@types/node": ^20.19.0
-  fast-check: 4.10.2
+  "@types/node": ^26.6.13
+  fast-check: 5.0.1
   protobufjs: 8.8.1
-  typescript: 7.0.2
-  vitest: 4.1.12
-  zod: ^4.6.7
+  typescript: 7.1.2
+  vitest: 5.1.2
+  zod: ^4.7.4
 onlyBuiltDependencies: []
 ignoredBuiltDependencies:
   - dtrace-provider

@@ -25,7 +25,7 @@ export default defineConfig({
       './tools/plain-summary-reporter.ts',
     ],
     // CI starts a process for each test file, which would otherwise compile the same sources again.
-    experimental: { fsModuleCache: Boolean(process.env['CI']) },
+    fsModuleCache: Boolean(process.env['CI']),
     coverage: { include: ['{packages,apps}/*/src/**/*.ts'], reporter: ['json-summary', 'html'] },
     projects: [
       // With the files named *.slow.test.ts, which `npm test` leaves out.

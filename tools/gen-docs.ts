@@ -1,10 +1,10 @@
 /**
  * Writes the generated pages of docs/reference from the declarations in the code; with --check it writes nothing
- * and fails when a page is stale. Needs a Node that reads TypeScript (22.18 or newer):
+ * and fails when a page is stale:
  *
  *   node --conditions=@ml/source tools/gen-docs.ts [--check]
  *
- * With Node 20 the test beside it does the same: `vitest run tools/test/net/gen-docs.test.ts`, with `-u` to write.
+ * The test beside it does the same: `vitest run tools/test/net/gen-docs.test.ts`, with `-u` to write.
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { argv, exit } from 'node:process';

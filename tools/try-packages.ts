@@ -38,7 +38,7 @@ const ISOLATED = join(root, 'tools/isolated.sh');
 
 /** What the guides and `smoke.mjs` use beside our packages. */
 const LIBRARIES = [
-  '@types/node@20',
+  '@types/node@26',
   'express',
   'express-rate-limit',
   'express-session',
@@ -53,9 +53,7 @@ const LIBRARIES = [
 
 /** What runs `smoke.mjs`. npx installs them, because nothing else needs them: Bun and Deno alone are 200 MB. */
 const RUNTIMES = new Map([
-  ['node@20.19', ['node']],
-  ['node@22', ['node']],
-  ['node@24', ['node']],
+  ['node@26.0', ['node']],
   ['bun@1.4.5', ['bun']],
   ['deno@2.9.6', ['deno', 'run', '--allow-all']],
 ]);
@@ -144,7 +142,7 @@ async function compile(
   more: readonly string[] = [],
 ): Promise<void> {
   const compiler = join(root, 'node_modules/typescript/bin/tsc');
-  const options = ['--strict', '--target', 'es2022', '--module', 'nodenext', ...more];
+  const options = ['--strict', '--target', 'es2025', '--module', 'nodenext', ...more];
   try {
     await run(execPath, [compiler, ...options, source], { cwd: folder });
   } catch (error) {

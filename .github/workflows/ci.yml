@@ -19,14 +19,11 @@ concurrency:
 
 jobs:
   readme:
-    name: ${{ matrix.os }}, Node ${{ matrix.node }}
+    name: ${{ matrix.os }}
     strategy:
       fail-fast: false
       matrix:
-        include:
-          - { os: windows-latest, node: 24 }
-          - { os: macos-latest, node: 24 }
-          - { os: ubuntu-latest, node: 20 }
+        os: [windows-latest, macos-latest, ubuntu-latest]
     runs-on: ${{ matrix.os }}
     timeout-minutes: 30
     steps:
@@ -36,7 +33,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v5
         with:
-          node-version: ${{ matrix.node }}
+          node-version: 26
           # The cache would look for pnpm, which the npm scripts fetch by themselves.
           package-manager-cache: false
       - name: Install and build
@@ -67,7 +64,7 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 45
     container:
-      image: node:24-bookworm
+      image: node:26-bookworm
       # The interop tests create network namespaces, and the Kubernetes node a top-level cgroup.
       options: --privileged --init --cgroupns host
       # Buildah and containerd refuse overlay storage on the container's own overlay file system.
@@ -83,7 +80,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-go@v6
         with:
-          go-version: "1.26"
+          go-version: "1.27"
           cache-dependency-path: interop/go/go.sum
       - uses: actions/cache@v4
         # These parts build no release, and would save an empty cache.

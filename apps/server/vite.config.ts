@@ -21,7 +21,7 @@ export default defineConfig({
     license: { fileName: 'third-party/libraries.txt' },
     outDir: '../dist/web',
     emptyOutDir: true,
-    target: 'es2023',
+    target: 'es2025',
     // The Content-Security-Policy allows no inline files but pictures.
     assetsInlineLimit: 0,
     modulePreload: { polyfill: false },

@@ -73,7 +73,7 @@ async function agree(): Promise<boolean> {
   const due = String(Date.now());
   for (const { stdin } of children) stdin?.write(due);
   const answers: [runs: number, holders: number][] = await Promise.all(
-    outputs.map(async (lines) => JSON.parse((await lines.next()).value)),
+    outputs.map(async (lines) => JSON.parse((await lines.next()).value ?? '')),
   );
   await Promise.all(children.map((child) => stop(child, 'SIGKILL')));
   return [0, 1].every((at) => answers.reduce((sum, each) => sum + (each[at] ?? 0), 0) === 1);

@@ -18,7 +18,7 @@ const ROUNDS = sized(5, 1);
 /** Servers of one kind. The first one sends. */
 async function startServers(kind: 'redis' | 'ours' | 'secret', address: string) {
   const servers = new WorkerGroup<SocketIoRequest, readonly number[]>();
-  for (let join = address; servers.children.length < PROCESSES; )
+  for (let join = address; servers.children.length < PROCESSES;)
     join = await servers.add(workerFile('socket-io/workers/socket-io'), kind, join);
   await sleep(2000);
   return servers;

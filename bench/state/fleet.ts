@@ -27,10 +27,9 @@ export class Fleet extends WorkerGroup<StateRequest, number> {
   constructor(
     redis: string,
     persist?: string,
-    execPath: string = process.execPath,
     program: string = workerFile('state/workers/state'),
   ) {
-    super({ execPath });
+    super();
     this.#program = program;
     this.#options = { redis, persist, join: [] };
   }

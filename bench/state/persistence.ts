@@ -2,17 +2,15 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Postgres } from '../../interop/harness/postgres.ts';
-import { nodeBinary } from '../../interop/harness/sqlite.ts';
 import { alternate } from '../lib/pair.ts';
 import { startRedis } from '../lib/redis.ts';
 import type { Figure } from '../lib/report.ts';
 import { beside, Fleet, HUGE, LARGE } from './fleet.ts';
 import type { StateRequest } from './workers/state.ts';
 
-/** Maps with each database beside maps without one, and beside a Redis that syncs each write. All on Node 24. */
+/** Maps with each database beside maps without one, and beside a Redis that syncs each write. */
 export async function persistence(): Promise<Figure[]> {
   const folder = mkdtempSync(join(tmpdir(), 'ml-bench-'));
-  const node = await nodeBinary(24);
   const redis = await startRedis(folder);
   await using postgres = await Postgres.create();
   const url = `postgres://postgres@/postgres?host=${postgres.pool().options.host}`;
@@ -23,8 +21,8 @@ export async function persistence(): Promise<Figure[]> {
   const figures: Figure[] = [];
   for (const [name, persist, atLeast] of stores) {
     const ofStore = [
-      ...(await rates(redis.address, persist, node, atLeast)),
-      ...(await coldStarts(() => new Fleet(redis.address, persist, node))),
+      ...(await rates(redis.address, persist, atLeast)),
+      ...(await coldStarts(() => new Fleet(redis.address, persist))),
     ];
     figures.push(...ofStore.map((figure) => ({ ...figure, what: `${name}, ${figure.what}` })));
   }
@@ -33,14 +31,9 @@ export async function persistence(): Promise<Figure[]> {
   return figures;
 }
 
-async function rates(
-  redis: string,
-  persist: string,
-  node: string,
-  atLeast: number,
-): Promise<Figure[]> {
-  using plain = await Fleet.start(redis, undefined, node);
-  using stored = await Fleet.start(redis, persist, node);
+async function rates(redis: string, persist: string, atLeast: number): Promise<Figure[]> {
+  using plain = await Fleet.start(redis);
+  using stored = await Fleet.start(redis, persist);
   for (const fleet of [plain, stored]) await fleet.ask({ run: 'set', size: LARGE, count: LARGE });
   const share = async (request: StateRequest): Promise<number> => {
     const sides = [plain, stored].map((fleet) => () => fleet.ask(request));

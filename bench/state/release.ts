@@ -2,7 +2,6 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Postgres } from '../../interop/harness/postgres.ts';
-import { nodeBinary } from '../../interop/harness/sqlite.ts';
 import { workerFile, workerOnRelease } from '../lib/compile.ts';
 import { alternate } from '../lib/pair.ts';
 import type { Figure } from '../lib/report.ts';
@@ -48,7 +47,7 @@ async function ratio(what: string, sides: readonly (() => Promise<number>)[]): P
 export async function release(redis: string): Promise<Figure[]> {
   const program = await workerOnRelease(RELEASE, WORKER);
   using ours = await Fleet.start(redis);
-  using theirs = await Fleet.start(redis, undefined, undefined, program);
+  using theirs = await Fleet.start(redis, undefined, program);
   const figures: Figure[] = [];
   for (const fleet of [ours, theirs]) await fleet.askAll({ run: 'locks' });
   for (const [what, request] of Object.entries(ROWS)) {
@@ -62,10 +61,9 @@ export async function release(redis: string): Promise<Figure[]> {
   return figures;
 }
 
-/** Maps with each database beside 0.1.0, on Node 24. */
+/** Maps with each database beside 0.1.0. */
 export async function releaseWithStores(redis: string): Promise<Figure[]> {
   const folder = mkdtempSync(join(tmpdir(), 'ml-bench-'));
-  const node = await nodeBinary(24);
   const programs = { ours: workerFile(WORKER), theirs: await workerOnRelease(RELEASE, WORKER) };
   await using postgres = await Postgres.create();
   for (const side in programs) await postgres.pool().query(`CREATE DATABASE ${side}`);
@@ -76,7 +74,7 @@ export async function releaseWithStores(redis: string): Promise<Figure[]> {
   const figures: Figure[] = [];
   for (const [name, persistOf] of Object.entries(stores)) {
     const sides = Object.entries(programs).map(
-      ([side, program]) => [redis, persistOf(side), node, program] as const,
+      ([side, program]) => [redis, persistOf(side), program] as const,
     );
     const fleets = await Promise.all(sides.map((side) => Fleet.start(...side)));
     for (const fleet of fleets) await fleet.ask({ run: 'set', size: LARGE, count: LARGE });

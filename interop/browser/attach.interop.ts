@@ -5,12 +5,11 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 
 import { Browser } from '../harness/browser.ts';
 import { BUILD_LIMIT_MS, serverMain } from '../harness/build.ts';
-import { Cleanup } from '../harness/cleanup.ts';
 import { ManagedProcess } from '../harness/managed-process.ts';
 
 const secret = randomBytes(32).toString('hex');
 const MARKUP = '<b id=injected>\u001b[2J';
-const cleanup = new Cleanup();
+const cleanup = new AsyncDisposableStack();
 const members = [];
 const warnings = [];
 

@@ -9,7 +9,6 @@ import { simulatedServer } from '../../apps/server/demo/serve.ts';
 import type { ClusterView } from '../../apps/server/src/contract/schema/cluster.ts';
 import { Browser, type WatchedPage } from '../harness/browser.ts';
 import { BUILD_LIMIT_MS, goBinary, serverMain } from '../harness/build.ts';
-import { Cleanup } from '../harness/cleanup.ts';
 import { eventually } from '../harness/eventually.ts';
 import { type GoMember, MixedCluster } from '../harness/mixed-cluster.ts';
 import { freePort } from '../harness/ports.ts';
@@ -34,7 +33,7 @@ const HASHES = { a: 0xe40c292c, foobar: 0xbf9cf968 };
 const SOON = { timeout: 60_000 };
 const SAMPLES = 10_000;
 
-const cleanup = new Cleanup();
+const cleanup = new AsyncDisposableStack();
 let cluster: MixedCluster;
 let browser: Browser;
 /** The node whose console is looked at. */

@@ -6,7 +6,6 @@ import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
 
 import { Browser } from '../harness/browser.ts';
 import { BUILD_LIMIT_MS, serverMain } from '../harness/build.ts';
-import { Cleanup } from '../harness/cleanup.ts';
 import { freePort } from '../harness/ports.ts';
 import { scratchFolder } from '../harness/scratch.ts';
 import { TsNode } from '../harness/ts-node.ts';
@@ -15,7 +14,7 @@ import { button, choose, type } from './keyboard.ts';
 const SOON = { timeout: 30_000 };
 const TOKEN = 'пароль-0123456789';
 
-const cleanup = new Cleanup();
+const cleanup = new AsyncDisposableStack();
 let browser: Browser;
 let a: TsNode;
 let b: TsNode;

@@ -2,7 +2,6 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 
 import { Browser, REBOUND_HOST, type WatchedPage } from '../harness/browser.ts';
 import { BUILD_LIMIT_MS, serverMain } from '../harness/build.ts';
-import { Cleanup } from '../harness/cleanup.ts';
 import { ControlClient } from '../harness/control-client.ts';
 import { DevCluster, type DevNode, ringStates } from '../harness/dev-cluster.ts';
 import { eventually } from '../harness/eventually.ts';
@@ -10,7 +9,7 @@ import { eventually } from '../harness/eventually.ts';
 const ALL = ['dev-1', 'dev-2', 'dev-3'];
 const PAGES = ['/admin', '/ring', '/ring?tokens=true', '/memberlist', '/services'];
 
-const cleanup = new Cleanup();
+const cleanup = new AsyncDisposableStack();
 let dev: DevCluster;
 let node: DevNode;
 let browser: Browser;

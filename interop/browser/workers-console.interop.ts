@@ -7,7 +7,6 @@ import { beforeAll, expect, onTestFinished, test } from 'vitest';
 
 import { Browser } from '../harness/browser.ts';
 import { BUILD_LIMIT_MS, serverMain } from '../harness/build.ts';
-import { Cleanup } from '../harness/cleanup.ts';
 import { ManagedProcess } from '../harness/managed-process.ts';
 import { choose, type } from './keyboard.ts';
 
@@ -135,7 +134,7 @@ test("what if a worker goes: its tasks move; and the journal's first event is no
 
 /** Three workers that run the keys of the tutorial, and what the console says of the removal of `a`. */
 async function whatIfRemoved(placement: object) {
-  const cleanup = new Cleanup();
+  const cleanup = new AsyncDisposableStack();
   onTestFinished(() => cleanup[Symbol.asyncDispose]());
   const options = { host: '127.0.0.1', port: 0, label: 'shop', secret, log: false };
   const [join, rings] = [[], []];

@@ -1,5 +1,6 @@
 import { existsSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { execPath } from 'node:process';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { joinCluster, PersistError } from '@ml/cluster';
 import { postgresStore } from '@ml/cluster/postgres';
@@ -14,7 +15,6 @@ import { freePort } from '../harness/ports.ts';
 import { Postgres } from '../harness/postgres.ts';
 import { runCommand } from '../harness/run-command.ts';
 import { scratchFolder } from '../harness/scratch.ts';
-import { nodeBinary, OLDEST_NODE, sqliteDriverDir } from '../harness/sqlite.ts';
 
 /** `ML_KILL_ROUNDS=50` for a long run. */
 const ROUNDS = Number(process.env['ML_KILL_ROUNDS'] ?? 5);
@@ -26,28 +26,17 @@ const [OLD, NEXT] = ['0123456789abcdef'.repeat(2), 'fedcba9876543210'.repeat(2)]
 
 let postgres: Postgres;
 let admin: pg.Pool;
-/** Node 20 uses better-sqlite3; the others have SQLite built in. */
-let runtimes: readonly { command: string; cwd?: string }[];
 
 beforeAll(async () => {
   postgres = await Postgres.create();
   admin = postgres.pool();
-  runtimes = [
-    { command: await nodeBinary(24) },
-    { command: await nodeBinary(22) },
-    { command: await nodeBinary(OLDEST_NODE), cwd: await sqliteDriverDir() },
-  ];
 }, BUILD_LIMIT_MS);
 afterAll(() => postgres[Symbol.asyncDispose]());
 
-async function replica(
-  options: object,
-  runtime = runtimes[0] ?? { command: '' },
-  prefix: string[] = [],
-) {
+async function replica(options: object, prefix: string[] = []) {
   const program = [join(INTEROP_DIR, 'databases/persistence/replica.mjs'), JSON.stringify(options)];
-  const [command = '', ...args] = [...prefix, runtime.command, ...program];
-  const process = await ManagedProcess.start({ name: 'replica', ...runtime, command, args });
+  const [command = '', ...args] = [...prefix, execPath, ...program];
+  const process = await ManagedProcess.start({ name: 'replica', command, args });
   onTestFinished(() => process[Symbol.asyncDispose]());
   return process;
 }
@@ -66,9 +55,7 @@ async function killRounds(
     const ports = [await freePort(), await freePort(), await freePort()];
     const common = { ...options, secret: OLD, join: ports.map((port) => `127.0.0.1:${port}`) };
     const replicas = await Promise.all(
-      ports.map((port, at) =>
-        replica({ ...common, port, read: true, write: `${round}.${at}` }, runtimes[at]),
-      ),
+      ports.map((port, at) => replica({ ...common, port, read: true, write: `${round}.${at}` })),
     );
     for (const process of replicas) {
       const entries = new Map((await process.firstJson<{ entries: [string, string][] }>()).entries);
@@ -93,8 +80,8 @@ async function killRounds(
 
 describe('SQLite', () => {
   const fileIn = (folder = scratchFolder()) => join(folder, 'data/cluster.db');
-  const output = async (options: object, runtime = runtimes[0], prefix?: string[]) => {
-    const process = await replica({ port: 0, read: true, ...options }, runtime, prefix);
+  const output = async (options: object, prefix?: string[]) => {
+    const process = await replica({ port: 0, read: true, ...options }, prefix);
     await process.endWithin(60_000);
     return process.lines().join('\n');
   };
@@ -112,22 +99,12 @@ describe('SQLite', () => {
     ROUNDS * 60_000,
   );
 
-  test('without a driver, the error says what to install', async () => {
-    const text = await output({ persist: fileIn() }, { command: await nodeBinary(OLDEST_NODE) });
-    expect(text).toContain('npm install better-sqlite3@12');
-  });
-
   test('a damaged file and a newer schema are refused, and left as they are', async () => {
     const persist = fileIn();
     await output({ persist });
     const upgrade = `new sqlite.DatabaseSync(process.argv[1]).exec('UPDATE ml_schemas SET version = 2; PRAGMA wal_checkpoint(TRUNCATE)')`;
     await runCommand(
-      [
-        runtimes[0]?.command ?? '',
-        '-e',
-        `const sqlite = require('node:sqlite'); ${upgrade}`,
-        persist,
-      ],
+      [execPath, '-e', `const sqlite = require('node:sqlite'); ${upgrade}`, persist],
       INTEROP_DIR,
     );
     for (const [bytes, advice] of [
@@ -148,8 +125,8 @@ describe('SQLite', () => {
       folder,
     ];
     const persist = fileIn(folder);
-    expect(await output({ persist }, runtimes[0], mounted('ro'))).toContain('can write to');
-    const full = await replica({ persist, port: 0, write: 'a' }, runtimes[0], mounted('size=300k'));
+    expect(await output({ persist }, mounted('ro'))).toContain('can write to');
+    const full = await replica({ persist, port: 0, write: 'a' }, mounted('size=300k'));
     await full.line(/ML_CLUSTER_PERSIST/, SOON.timeout);
     await full.line(/free space/);
     expect(existsSync(persist)).toBe(false);
@@ -261,7 +238,7 @@ describe('PostgreSQL', () => {
     await work('report');
     await cluster.shutdown();
     const { rows } = await admin.query('SELECT DISTINCT what FROM commits');
-    expect(rows.map(({ what }) => what).sort()).toEqual([
+    expect(rows.map(({ what }) => what).sort((a, b) => a.localeCompare(b))).toEqual([
       'slack INSERT on',
       'slack UPDATE on',
       'slack_locks INSERT on',

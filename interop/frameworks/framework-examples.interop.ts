@@ -5,7 +5,6 @@ import { beforeAll, expect, test } from 'vitest';
 
 import { commandsOf } from '../../tools/code-blocks.ts';
 import { BUILD_LIMIT_MS, serverMain } from '../harness/build.ts';
-import { Cleanup } from '../harness/cleanup.ts';
 import { eventually } from '../harness/eventually.ts';
 import { ManagedProcess } from '../harness/managed-process.ts';
 import { REPOSITORY_DIR } from '../harness/paths.ts';
@@ -28,7 +27,7 @@ test.concurrent.for(EXAMPLES)('%s', { timeout: 400_000 }, async (name, { onTestF
   for (const line of commands.slice(0, first)) await runCommand(['sh', '-c', line], cwd, ENV);
 
   await using terminals = await Terminals.in(cwd);
-  await using cleanup = new Cleanup();
+  await using cleanup = new AsyncDisposableStack();
   // Without npm in between, so that the signal and the exit code are the program's own.
   const { start } = JSON.parse(read('package.json')).scripts;
   const isNext = name === 'nextjs';

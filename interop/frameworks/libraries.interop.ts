@@ -2,6 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { join } from 'node:path';
+import { execPath } from 'node:process';
 import { buffer } from 'node:stream/consumers';
 import { setTimeout as delay } from 'node:timers/promises';
 import { beforeAll, expect, onTestFailed, onTestFinished, test } from 'vitest';
@@ -10,21 +11,16 @@ import { installProject } from '../harness/frameworks.ts';
 import { ManagedProcess } from '../harness/managed-process.ts';
 import { INTEROP_DIR } from '../harness/paths.ts';
 import { freePort } from '../harness/ports.ts';
-import { runCommand } from '../harness/run-command.ts';
 
 const FOLDER = join(INTEROP_DIR, 'frameworks/libraries');
 const SECRET = randomBytes(32).toString('hex');
 const NAMES = ['ann', 'bob', 'eve'];
 
-let node: string;
 let clients: typeof import('./libraries/clients.mjs');
 
 beforeAll(async () => {
   await installProject('frameworks/libraries');
   clients = await import(join(FOLDER, 'clients.mjs'));
-  // Hocuspocus and graphql need Node 22.
-  const where = ['npx', '--yes', '-p', 'node@22', '--', 'node', '-p', 'process.execPath'];
-  node = (await runCommand(where, FOLDER)).trim();
 });
 
 test('better-auth, Hocuspocus and graphql-subscriptions hold through a rolling deploy and a kill', async () => {
@@ -158,7 +154,7 @@ test('better-auth, Hocuspocus and graphql-subscriptions hold through a rolling d
 async function startReplica(gossipPort: number, seeds: number[], databaseUrl: string) {
   const child = await ManagedProcess.start({
     name: `replica ${gossipPort}`,
-    command: node,
+    command: execPath,
     args: [join(FOLDER, 'main.mjs')],
     env: {
       GOSSIP_PORT: `${gossipPort}`,

@@ -13,7 +13,6 @@ import { REPOSITORY_DIR } from '../harness/paths.ts';
 import { freePort } from '../harness/ports.ts';
 import { Postgres } from '../harness/postgres.ts';
 import { runCommand } from '../harness/run-command.ts';
-import { nodeBinary } from '../harness/sqlite.ts';
 
 const HEADERS = ['content-type', 'content-encoding', 'content-disposition', 'location'];
 
@@ -99,7 +98,7 @@ async function real(folder: string, entry: Entry) {
   for (const [index, port] of ports.slice(0, replicas).entries()) {
     const child = await ManagedProcess.start({
       name: `${folder} ${index}`,
-      command: entry.node ? await nodeBinary(entry.node) : execPath,
+      command: execPath,
       args: [main.replace(/^src(.*)\.ts$/, 'dist$1.js')],
       cwd: folder,
       env: { ...database, ...envOf(entry, index, port, peers) },

@@ -1,7 +1,6 @@
 import { beforeAll, describe, expect, test } from 'vitest';
 
 import { BUILD_LIMIT_MS, goBinary, serverMain } from '../harness/build.ts';
-import { Cleanup } from '../harness/cleanup.ts';
 import { eventually } from '../harness/eventually.ts';
 import { Forwarder } from '../harness/forwarder.ts';
 import { type GoMember, type GoPeer, GoPeers } from '../harness/go-peer.ts';
@@ -14,7 +13,7 @@ beforeAll(async () => {
   await Promise.all([serverMain(), goBinary('peer')]);
 }, BUILD_LIMIT_MS);
 
-async function startNode(cleanup: Cleanup, options: TsNodeOptions): Promise<TsNode> {
+async function startNode(cleanup: AsyncDisposableStack, options: TsNodeOptions): Promise<TsNode> {
   const flags = { ...SHARED_RING, ...options.flags };
   return cleanup.use(await TsNode.start({ ...options, flags }));
 }
@@ -33,7 +32,7 @@ function accepted(metrics: MetricsPage): number {
 
 describe('bind addresses', () => {
   test.concurrent('a node listens on each of two bind addresses and tells others the first', async () => {
-    await using cleanup = new Cleanup();
+    await using cleanup = new AsyncDisposableStack();
     const ours = await startNode(cleanup, {
       name: 'ours',
       flags: { 'memberlist.bind-addr': ['127.0.0.1', '127.0.0.3'] },
@@ -51,7 +50,7 @@ describe('bind addresses', () => {
   });
 
   test.concurrent('with port 0 a node takes a free port, on both addresses the same, and tells it', async () => {
-    await using cleanup = new Cleanup();
+    await using cleanup = new AsyncDisposableStack();
     const seed = cleanup.use(await GoPeers.start({ name: 'seed' }));
     const ours = await startNode(cleanup, {
       name: 'ours',
@@ -68,7 +67,7 @@ describe('bind addresses', () => {
   });
 
   test.concurrent('without bind addresses a node listens on all of both families', async () => {
-    await using cleanup = new Cleanup();
+    await using cleanup = new AsyncDisposableStack();
     const ours = await startNode(cleanup, {
       name: 'ours',
       flags: { 'memberlist.bind-addr': undefined, 'memberlist.advertise-addr': '127.0.0.1' },
@@ -92,7 +91,7 @@ interface Hidden {
   readonly alive: () => Promise<boolean>;
 }
 
-async function hideOurs(cleanup: Cleanup): Promise<Hidden> {
+async function hideOurs(cleanup: AsyncDisposableStack): Promise<Hidden> {
   const port = await freePort();
   const forwarder = cleanup.use(await Forwarder.start({ to: port }));
   const outer = cleanup.use(await GoPeers.start({ name: 'outer' })).first;
@@ -114,7 +113,7 @@ async function hideOurs(cleanup: Cleanup): Promise<Hidden> {
   };
 }
 
-async function hideGo(cleanup: Cleanup): Promise<Hidden> {
+async function hideGo(cleanup: AsyncDisposableStack): Promise<Hidden> {
   const port = await freePort();
   const forwarder = cleanup.use(await Forwarder.start({ to: port }));
   const outer = await startNode(cleanup, { name: 'outer' });
@@ -152,7 +151,7 @@ describe('an advertised address behind a port forwarder', () => {
     ['our node is hidden, a Go peer dials', hideOurs],
     ['a Go peer is hidden, our node dials', hideGo],
   ])('is the only one that is dialled: %s', async (_, hide) => {
-    await using cleanup = new Cleanup();
+    await using cleanup = new AsyncDisposableStack();
     const { forwarder, told, acceptedByHidden, alive } = await hide(cleanup);
     expect(await told()).toMatchObject({ addr: '127.0.0.1', port: forwarder.port });
     await eventually(async () => expect(await acceptedByHidden()).toBeGreaterThan(5), {
@@ -182,7 +181,7 @@ describe('an advertised address behind a port forwarder', () => {
 });
 
 test('a node that nobody can dial is not ready, and says at which address and who accuses it', async () => {
-  await using cleanup = new Cleanup();
+  await using cleanup = new AsyncDisposableStack();
   const group = cleanup.use(await GoPeers.start({ name: 'go', count: 2 }));
   const nobody = await freePort('127.0.0.9');
   const lost = await startNode(cleanup, {

@@ -5,7 +5,6 @@ import { MlError, seededRandom } from '@ml/runtime';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 
 import { BUILD_LIMIT_MS, goBinary } from '../harness/build.ts';
-import { Cleanup } from '../harness/cleanup.ts';
 import { EmbeddedNode } from '../harness/embedded-node.ts';
 import { eventually } from '../harness/eventually.ts';
 import type { GoPeer, GoReplicaSet, InstancePatch } from '../harness/go-peer.ts';
@@ -17,7 +16,7 @@ const SOAK_MS = Number(process.env['ML_INTEROP_SOAK_MS'] ?? 40_000);
 const withinMs = 90_000;
 const LOOKUPS = 10_000;
 
-const cleanup = new Cleanup();
+const cleanup = new AsyncDisposableStack();
 let cluster: MixedCluster;
 let agreedAtMs = 0;
 

@@ -2,7 +2,6 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { beforeAll, expect, test } from 'vitest';
 
 import { BUILD_LIMIT_MS, goBinary, serverMain } from '../harness/build.ts';
-import { Cleanup } from '../harness/cleanup.ts';
 import { eventually } from '../harness/eventually.ts';
 import { GoPeers } from '../harness/go-peer.ts';
 import type { Flags } from '../harness/managed-process.ts';
@@ -64,7 +63,7 @@ function optionsOf(seat: Seat, zones: Zones) {
   };
 }
 
-async function startSeed(cleanup: Cleanup, seed: Seat, zones: Zones): Promise<Zoned> {
+async function startSeed(cleanup: AsyncDisposableStack, seed: Seat, zones: Zones): Promise<Zoned> {
   const go = [optionsOf(seed, zones)] as const;
   const flags = { 'ring.heartbeat-period': '2s' };
   return { zones, cluster: cleanup.use(await MixedCluster.start({ go, ts: [], flags })) };
@@ -75,7 +74,7 @@ async function startSeed(cleanup: Cleanup, seed: Seat, zones: Zones): Promise<Zo
  * sets its phase, and heartbeats that coincide share packets: Go members that start within a second, as they do in a
  * cluster of their own, send about 15% fewer bytes than those that start apart.
  */
-async function startBoth(cleanup: Cleanup): Promise<{ mixed: Zoned; allGo: Zoned }> {
+async function startBoth(cleanup: AsyncDisposableStack): Promise<{ mixed: Zoned; allGo: Zoned }> {
   const [seed, ...others] = SEATS as readonly [Seat, ...Seat[]];
   const mixedZones = cleanup.use(await Zones.create());
   const goZones = cleanup.use(await Zones.create());
@@ -115,7 +114,7 @@ async function metric(node: MixedNode, name: string): Promise<number> {
 }
 
 test.concurrent('both versions of dskit and ours share three zones, with no more traffic between them than Go alone', async () => {
-  await using cleanup = new Cleanup();
+  await using cleanup = new AsyncDisposableStack();
   const { mixed, allGo } = await startBoth(cleanup);
   const { cluster, zones } = mixed;
   const routed = cluster.nodes.filter(({ name }) => !name.endsWith('v1.18'));

@@ -1,7 +1,6 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 
 import { BUILD_LIMIT_MS, goBinary, serverMain } from '../harness/build.ts';
-import { Cleanup } from '../harness/cleanup.ts';
 import { CoreDns, STANDARD_RECORDS, ZONE } from '../harness/coredns.ts';
 import { eventually } from '../harness/eventually.ts';
 import { type GoPeer, GoPeers } from '../harness/go-peer.ts';
@@ -26,7 +25,7 @@ const MORE_RECORDS = {
   'wrong-ports': [1, 2, 3].map((i) => `SRV 0 1 ${4040 + i} node-${i}`),
 };
 
-const cleanup = new Cleanup();
+const cleanup = new AsyncDisposableStack();
 let namespace: Namespace;
 let dns: CoreDns;
 let seeds: readonly GoPeer[];
@@ -60,7 +59,7 @@ afterAll(async () => {
 
 /** One of our nodes that only looks on, at an address of its own. It is gone with the cleanup it is given to. */
 async function startNode(
-  to: Cleanup,
+  to: AsyncDisposableStack,
   entry: string | readonly string[],
   flags: Flags = {},
 ): Promise<TsNode> {
@@ -110,7 +109,7 @@ describe('joining through CoreDNS', () => {
     ['dnssrvnoa+ with 100 records', 'dnssrvnoa+many.cluster.test', 100, 1],
     ['dnssrvnoa+ with a port that replaces theirs', 'dnssrvnoa+wrong-ports:7946', 3, 3],
   ])('%s: %s finds %i addresses, and %i answer', async (_, entry, found, reached) => {
-    await using own = new Cleanup();
+    await using own = new AsyncDisposableStack();
     const node = await startNode(own, entry);
     await node.process.line(new RegExp(`msg="joined the cluster" reached=${reached}$`));
     expect(await resultsOf(node, entry)).toBe(found);
@@ -124,7 +123,7 @@ describe('joining through CoreDNS', () => {
   });
 
   test('a plain host name: every address of it is tried, dead ones between them', async () => {
-    await using own = new Cleanup();
+    await using own = new AsyncDisposableStack();
     const node = await startNode(own, `mixed.cluster.test:${GOSSIP_PORT}`);
     await node.process.line(/msg="joined the cluster" reached=2$/);
     await node.process.line(/some addresses could not be joined.*127\.0\.0\.250:7946/);
@@ -136,7 +135,7 @@ describe('joining through CoreDNS', () => {
   });
 
   test('an answer that a datagram cannot hold is asked for again over TCP', async () => {
-    await using own = new Cleanup();
+    await using own = new AsyncDisposableStack();
     const before = dns.queries().length;
     const node = await startNode(own, 'dnssrvnoa+many.cluster.test');
     await waitForResults(node, 'dnssrvnoa+many.cluster.test', 100);
@@ -146,7 +145,7 @@ describe('joining through CoreDNS', () => {
   });
 
   test('SRV names follow the search list and ndots, and a final dot ends them', async () => {
-    await using own = new Cleanup();
+    await using own = new AsyncDisposableStack();
     const before = dns.queries().length;
     const entries = ['dnssrv+_gossip._tcp', 'dnssrv+weighted.cluster.test', 'dnssrv+gossip.'];
     const node = await startNode(own, entries);
@@ -162,7 +161,7 @@ describe('joining through CoreDNS', () => {
   });
 
   test('SRV records that give one target several ports bring a warning, unless the entry has the port', async () => {
-    await using own = new Cleanup();
+    await using own = new AsyncDisposableStack();
     const [warned, silent] = await Promise.all([
       startNode(own, 'dnssrv+ports.cluster.test'),
       startNode(own, 'dnssrv+ports.cluster.test:7946'),
@@ -177,7 +176,7 @@ describe('joining through CoreDNS', () => {
   });
 
   test('a name that does not exist yet is looked up until it does', async () => {
-    await using own = new Cleanup();
+    await using own = new AsyncDisposableStack();
     const entry = 'dns+rollout.cluster.test:7946';
     const node = await startNode(own, entry, {
       'memberlist.min-join-backoff': '100ms',
@@ -196,7 +195,7 @@ describe('joining through CoreDNS', () => {
   });
 
   test('the last good answer outlives a failing server, and a missing name for -dns.keep-last-good', async () => {
-    await using own = new Cleanup();
+    await using own = new AsyncDisposableStack();
     const entry = 'dns+kept.cluster.test:7946';
     await dns.patchRecords({ kept: SEEDS.slice(0, 3).map((address) => `A ${address}`) });
     const rejoining = { 'memberlist.rejoin-interval': '300ms' };

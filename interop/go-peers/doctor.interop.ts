@@ -5,7 +5,6 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { Diagnosis } from '../../apps/server/src/doctor/diagnosis.ts';
 import { BUILD_LIMIT_MS, goBinary, serverMain } from '../harness/build.ts';
 import { Certificates } from '../harness/certificates.ts';
-import { Cleanup } from '../harness/cleanup.ts';
 import { eventually } from '../harness/eventually.ts';
 import { type Flags, flagArguments, ManagedProcess } from '../harness/managed-process.ts';
 import { Namespace } from '../harness/netns.ts';
@@ -18,7 +17,7 @@ const AES_KEY = btoa('0123456789abcdef');
 /** Gossip ports. The HTTP port of a node is 3000 below. */
 const PORTS = { seed: 7946, bare: 7950, tls: 7951, island: 7952, dropped: 7953, closed: 7954 };
 
-const cleanup = new Cleanup();
+const cleanup = new AsyncDisposableStack();
 let namespace: Namespace;
 let certificates: Certificates;
 let island: TsNode;

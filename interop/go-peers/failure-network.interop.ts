@@ -2,7 +2,6 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 
 import { BUILD_LIMIT_MS, goBinary, serverMain } from '../harness/build.ts';
-import { Cleanup } from '../harness/cleanup.ts';
 import { eventually } from '../harness/eventually.ts';
 import { type FaultSite, FaultSites, type Impairment } from '../harness/faultnet.ts';
 import type { Flags } from '../harness/managed-process.ts';
@@ -20,7 +19,7 @@ const PUSH_PULL_MS = 30_000;
  */
 const VERDICT_LIMIT_MS = 180_000;
 
-const cleanup = new Cleanup();
+const cleanup = new AsyncDisposableStack();
 
 beforeAll(async () => {
   await Promise.all([goBinary('peer'), goBinary('faultnet'), serverMain()]);

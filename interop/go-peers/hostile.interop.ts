@@ -5,7 +5,6 @@ import { connect as connectTls } from 'node:tls';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 
 import { BUILD_LIMIT_MS, goBinary, serverMain } from '../harness/build.ts';
-import { Cleanup } from '../harness/cleanup.ts';
 import { eventually } from '../harness/eventually.ts';
 import { type GoPeer, GoPeers } from '../harness/go-peer.ts';
 import { seeActive, seeEachOther } from '../harness/see-members.ts';
@@ -19,7 +18,7 @@ const PACKET = 1;
 const STREAM = 2;
 const USER_MESSAGE = 8;
 
-const cleanup = new Cleanup();
+const cleanup = new AsyncDisposableStack();
 let ours: TsNode;
 let peers: readonly GoPeer[];
 let port: number;

@@ -4,7 +4,6 @@ import { join } from 'node:path';
 import { beforeAll, describe, expect, test } from 'vitest';
 
 import { BUILD_LIMIT_MS, goBinary, serverMain } from '../harness/build.ts';
-import { Cleanup } from '../harness/cleanup.ts';
 import { GoPeers, type GoPeersOptions } from '../harness/go-peer.ts';
 import { freePort } from '../harness/ports.ts';
 import { runNode } from '../harness/run-node.ts';
@@ -15,12 +14,12 @@ beforeAll(async () => {
   await Promise.all([serverMain(), goBinary('peer')]);
 }, BUILD_LIMIT_MS);
 
-async function startNode(cleanup: Cleanup, options: TsNodeOptions): Promise<TsNode> {
+async function startNode(cleanup: AsyncDisposableStack, options: TsNodeOptions): Promise<TsNode> {
   const flags = { ...SHARED_RING, ...options.flags };
   return cleanup.use(await TsNode.start({ ...options, flags }));
 }
 
-async function startGo(cleanup: Cleanup, options: GoPeersOptions): Promise<GoPeers> {
+async function startGo(cleanup: AsyncDisposableStack, options: GoPeersOptions): Promise<GoPeers> {
   return cleanup.use(await GoPeers.start(options));
 }
 
@@ -33,7 +32,7 @@ const PATIENT = {
 
 describe('joining by address', () => {
   test.concurrent('joins a Go peer by IP and port, and a Go peer joins our node', async () => {
-    await using cleanup = new Cleanup();
+    await using cleanup = new AsyncDisposableStack();
     const seed = await startGo(cleanup, { name: 'seed' });
     const ours = await startNode(cleanup, { name: 'ours', join: [seed.first.gossipAddress] });
     const late = await startGo(cleanup, { name: 'late', join: [ours.gossipAddress] });
@@ -43,7 +42,7 @@ describe('joining by address', () => {
   });
 
   test.concurrent('takes repeated flags, a comma list, a node name before a slash, IPv6 in brackets, and its own address', async () => {
-    await using cleanup = new Cleanup();
+    await using cleanup = new AsyncDisposableStack();
     const [a, b, c, d] = await Promise.all([
       startGo(cleanup, { name: 'a' }),
       startGo(cleanup, { name: 'b' }),
@@ -71,7 +70,7 @@ describe('joining by address', () => {
   });
 
   test.concurrent('takes join_members, and everything else, from YAML', async () => {
-    await using cleanup = new Cleanup();
+    await using cleanup = new AsyncDisposableStack();
     const [a, b] = await Promise.all([
       startGo(cleanup, { name: 'a' }),
       startGo(cleanup, { name: 'b' }),
@@ -104,7 +103,7 @@ describe('joining by address', () => {
   });
 
   test.concurrent('counts reaching itself as joining, as the reference does', async () => {
-    await using cleanup = new Cleanup();
+    await using cleanup = new AsyncDisposableStack();
     const own = await freePort();
     const ours = await startNode(cleanup, {
       name: 'alone',
@@ -123,7 +122,7 @@ describe('joining by address', () => {
 
 describe('a seed that is not there', () => {
   test.concurrent('is waited for, whichever side comes late', async () => {
-    await using cleanup = new Cleanup();
+    await using cleanup = new AsyncDisposableStack();
     const [goPort, ourPort] = [await freePort(), await freePort()];
     const [early, earlyGo] = await Promise.all([
       startNode(cleanup, {
@@ -173,7 +172,7 @@ describe('a seed that is not there', () => {
   });
 
   test.concurrent('is joined again when it was restarted under the same address and another name', async () => {
-    await using cleanup = new Cleanup();
+    await using cleanup = new AsyncDisposableStack();
     const [goPort, ourPort] = [await freePort(), await freePort()];
     const [first, ourSeed] = await Promise.all([
       startGo(cleanup, { name: 'go-1', flags: { 'memberlist.bind-port': goPort } }),
@@ -205,7 +204,7 @@ describe('a seed that is not there', () => {
   });
 
   test.concurrent('is joined again by default after it was dead for long, when nobody gossips to it any more', async () => {
-    await using cleanup = new Cleanup();
+    await using cleanup = new AsyncDisposableStack();
     const port = await freePort();
     const seed = { 'memberlist.bind-port': port };
     const first = await startGo(cleanup, { name: 'go-1', flags: seed });
@@ -224,7 +223,7 @@ describe('a seed that is not there', () => {
 });
 
 test('a ring that Go ingesters are in is joined as a member only with -ring.join-foreign, and observed freely', async () => {
-  await using cleanup = new Cleanup();
+  await using cleanup = new AsyncDisposableStack();
   const seed = await startGo(cleanup, { name: 'ingester-0' });
   const join = [seed.first.gossipAddress];
   await seeActive([seed.first], 'ingester-0');
@@ -273,7 +272,7 @@ describe('addresses that cannot be right', () => {
   });
 
   test.concurrent('a port in the name to bind or advertise, and a port in use on the second address, are refused', async () => {
-    await using cleanup = new Cleanup();
+    await using cleanup = new AsyncDisposableStack();
     const seed = await startGo(cleanup, { name: 'seed', bindAddress: '127.0.0.2' });
     const taken = seed.first.gossipAddress.split(':')[1] ?? '';
     const [bind, advertise, second] = await Promise.all([

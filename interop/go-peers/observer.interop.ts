@@ -1,6 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, test } from 'vitest';
-import { Cleanup } from '../harness/cleanup.ts';
 import { eventually } from '../harness/eventually.ts';
 import { GoPeers } from '../harness/go-peer.ts';
 import { freePort } from '../harness/ports.ts';
@@ -15,7 +14,7 @@ test.concurrent.each([
 ] as const)(
   'dskit ($program) starts afresh beside an observer that outlived it (paused: $isPaused, K-65)',
   async ({ program, isPaused }) => {
-    await using cleanup = new Cleanup();
+    await using cleanup = new AsyncDisposableStack();
     const seed = { 'memberlist.bind-port': await freePort('127.0.0.1') };
     const start = async (name: string, join: string[], flags = {}) =>
       cleanup.use(await GoPeers.start({ program, name, join, flags: { ...QUICK, ...flags } }));

@@ -3,7 +3,6 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 
 import { BUILD_LIMIT_MS, goBinary } from '../harness/build.ts';
-import { Cleanup } from '../harness/cleanup.ts';
 import { eventually } from '../harness/eventually.ts';
 import { MixedCluster } from '../harness/mixed-cluster.ts';
 import { Prometheus } from '../harness/prometheus.ts';
@@ -14,7 +13,7 @@ const SLACK_S = 15;
 const WATCH_MS = 20_000;
 const OLDEST = 'pyroscope_ring_oldest_member_timestamp{state="ACTIVE"}';
 
-const cleanup = new Cleanup();
+const cleanup = new AsyncDisposableStack();
 let cluster: MixedCluster;
 let prometheus: Prometheus;
 let targets: readonly string[] = [];

@@ -9,7 +9,6 @@ import { GoPeers } from '../harness/go-peer.ts';
 import { flagArguments } from '../harness/managed-process.ts';
 import { REPOSITORY_DIR } from '../harness/paths.ts';
 import { runCommand } from '../harness/run-command.ts';
-import { NODE_RANGE, nodeBinary } from '../harness/sqlite.ts';
 
 beforeAll(async () => {
   await goBinary('peer');
@@ -93,17 +92,3 @@ test('without a CA file, SSL_CERT_FILE and SSL_CERT_DIR name the CAs', async () 
     expect(await doctor(flags, seed, env)).toMatch(/members reach this node/);
   }
 });
-
-test.each(NODE_RANGE)(
-  'the unit tests of TLS and DNS pass on Node %s',
-  async (version) => {
-    const vitest = ['node_modules/vitest/vitest.mjs', 'run', '--project=unit', '--maxWorkers=1'];
-    const tests = ['transport/test/net/tls', 'transport/test/net/secret', 'dns-discovery/test/net'];
-    const output = await runCommand(
-      [await nodeBinary(version), ...vitest, ...tests],
-      REPOSITORY_DIR,
-    );
-    expect(output).toMatch(/^\d{3} passed, 0 failed$/m);
-  },
-  600_000,
-);

@@ -4,7 +4,6 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 
 import { BUILD_LIMIT_MS, goBinary, serverMain } from '../harness/build.ts';
 import { type CertificateName, Certificates, TLS_SERVER_NAME } from '../harness/certificates.ts';
-import { Cleanup } from '../harness/cleanup.ts';
 import { eventually } from '../harness/eventually.ts';
 import { type GoPeer, GoPeers } from '../harness/go-peer.ts';
 import type { Flags } from '../harness/managed-process.ts';
@@ -12,7 +11,7 @@ import { runNode } from '../harness/run-node.ts';
 import { seeActive, seeEachOther, sees } from '../harness/see-members.ts';
 import { SHARED_RING, TsNode } from '../harness/ts-node.ts';
 
-const cleanup = new Cleanup();
+const cleanup = new AsyncDisposableStack();
 let certificates: Certificates;
 
 beforeAll(async () => {
@@ -27,19 +26,29 @@ afterAll(async () => {
 const TRUST_ALL = { 'memberlist.tls-insecure-skip-verify': true };
 const BY_NAME = { 'memberlist.tls-server-name': TLS_SERVER_NAME };
 
-async function startGo(to: Cleanup, name: string, flags: Flags, join?: string): Promise<GoPeer> {
+async function startGo(
+  to: AsyncDisposableStack,
+  name: string,
+  flags: Flags,
+  join?: string,
+): Promise<GoPeer> {
   const group = await GoPeers.start({ name, flags, ...(join && { join: [join] }) });
   return to.use(group).first;
 }
 
-async function startNode(to: Cleanup, name: string, flags: Flags, join?: string): Promise<TsNode> {
+async function startNode(
+  to: AsyncDisposableStack,
+  name: string,
+  flags: Flags,
+  join?: string,
+): Promise<TsNode> {
   const all = { ...SHARED_RING, ...flags };
   return to.use(await TsNode.start({ name, flags: all, ...(join && { join: [join] }) }));
 }
 
 /** Both kinds join each other, and ring entries travel both ways. */
 async function expectCluster(flags: Flags): Promise<void> {
-  await using own = new Cleanup();
+  await using own = new AsyncDisposableStack();
   const seed = await startGo(own, 'go-seed', flags);
   const ours = await startNode(own, 'ours', flags, seed.gossipAddress);
   const late = await startGo(own, 'go-late', flags, ours.gossipAddress);
@@ -71,7 +80,7 @@ describe('members with good certificates', () => {
   });
 
   test.concurrent('gossip with any certificate where verification is switched off', async () => {
-    await using own = new Cleanup();
+    await using own = new AsyncDisposableStack();
     const flags = { ...certificates.flags('stranger'), ...TRUST_ALL };
     const seed = await startGo(own, 'go-stranger', flags);
     const ours = await startNode(
@@ -101,7 +110,7 @@ describe('a Go peer that cannot be verified', () => {
     ],
     ['out of date', 'expired', {}, /has expired; renew it/],
   ])('is not joined, and the log tells why and what to do: %s', async (_, name, flags, reason) => {
-    await using own = new Cleanup();
+    await using own = new AsyncDisposableStack();
     const peer = await startGo(own, 'go', certificates.flags(name));
     const { code, output } = await runNode({
       ...certificates.flags('member'),
@@ -121,7 +130,7 @@ describe('our node with a certificate that a Go peer cannot verify', () => {
     ['named', /IP SANs/],
     ['expired', /expired/],
   ])('is not joined by it: %s', async (name, reason) => {
-    await using own = new Cleanup();
+    await using own = new AsyncDisposableStack();
     const ours = await startNode(own, 'ours', certificates.flags(name));
     const peer = await startGo(own, 'go', certificates.flags('member'));
     await expect(peer.join(ours.gossipAddress)).rejects.toThrow(reason);
@@ -136,7 +145,7 @@ describe('our node with a certificate that a Go peer cannot verify', () => {
 
 describe('TLS on one side only', () => {
   test.concurrent('our node with TLS does not join a Go peer without, and says so', async () => {
-    await using own = new Cleanup();
+    await using own = new AsyncDisposableStack();
     const peer = await startGo(own, 'go', {});
     const { code, output } = await runNode({
       ...certificates.flags('member'),
@@ -149,7 +158,7 @@ describe('TLS on one side only', () => {
   });
 
   test.concurrent('our node without TLS does not join a Go peer with it', async () => {
-    await using own = new Cleanup();
+    await using own = new AsyncDisposableStack();
     const peer = await startGo(own, 'go', certificates.flags('member'));
     const { code, output } = await runNode({
       'memberlist.join': peer.gossipAddress,
@@ -163,7 +172,7 @@ describe('TLS on one side only', () => {
   });
 
   test.concurrent('a Go peer with TLS meets our node without: counted and explained, not joined', async () => {
-    await using own = new Cleanup();
+    await using own = new AsyncDisposableStack();
     const ours = await startNode(own, 'ours', {});
     const peer = await startGo(own, 'go', certificates.flags('member'));
     await expect(peer.join(ours.gossipAddress)).rejects.toThrow();
@@ -174,7 +183,7 @@ describe('TLS on one side only', () => {
   });
 
   test.concurrent('a Go peer without TLS meets our node with it: counted and explained, not joined', async () => {
-    await using own = new Cleanup();
+    await using own = new AsyncDisposableStack();
     const ours = await startNode(own, 'ours', certificates.flags('member'));
     const peer = await startGo(own, 'go', {});
     await expect(peer.join(ours.gossipAddress)).rejects.toThrow();
@@ -197,7 +206,7 @@ describe('with -cluster.tls-require-client-cert', () => {
   const CLOSED = { 'cluster.tls-require-client-cert': true };
 
   test.concurrent('members join as before, and a Go member without a good certificate neither reads nor writes', async () => {
-    await using own = new Cleanup();
+    await using own = new AsyncDisposableStack();
     const flags = certificates.flags('member');
     const friend = await startGo(own, 'go-friend', flags);
     const ours = await startNode(own, 'ours', { ...flags, ...CLOSED }, friend.gossipAddress);
@@ -215,7 +224,7 @@ describe('with -cluster.tls-require-client-cert', () => {
   });
 
   test.concurrent('the client of OpenSSL gets the state of the cluster only with a certificate', async () => {
-    await using own = new Cleanup();
+    await using own = new AsyncDisposableStack();
     const ours = await startNode(own, 'ours', { ...certificates.flags('member'), ...CLOSED });
     const identity = (name: string): readonly string[] => [
       ...['-cert', `${certificates.dir}/${name}.pem`, '-key', `${certificates.dir}/${name}.key`],
@@ -227,7 +236,7 @@ describe('with -cluster.tls-require-client-cert', () => {
   });
 
   test.concurrent('and -cluster.tls-allowed-names, a good certificate with another name will not do', async () => {
-    await using own = new Cleanup();
+    await using own = new AsyncDisposableStack();
     const flags = certificates.flags('member');
     const allow = (name: string): Flags => ({ ...flags, 'cluster.tls-allowed-names': name });
     const open = await startNode(own, 'open', allow(TLS_SERVER_NAME));

@@ -2,7 +2,6 @@ import { afterEach, beforeAll, describe, expect, test } from 'vitest';
 
 import { BUILD_LIMIT_MS, goBinary } from '../harness/build.ts';
 import { Certificates } from '../harness/certificates.ts';
-import { Cleanup } from '../harness/cleanup.ts';
 import { CoreDns, ZONE } from '../harness/coredns.ts';
 import { eventually } from '../harness/eventually.ts';
 import { GoPeers } from '../harness/go-peer.ts';
@@ -10,11 +9,11 @@ import { Namespace } from '../harness/netns.ts';
 import { ringDigest } from '../harness/ring-digest.ts';
 import { seesOnlyActive } from '../harness/sees-only-active.ts';
 
-let cleanup = new Cleanup();
+let cleanup = new AsyncDisposableStack();
 
 afterEach(async () => {
   await cleanup[Symbol.asyncDispose]();
-  cleanup = new Cleanup();
+  cleanup = new AsyncDisposableStack();
 });
 
 describe('the Go peer', () => {

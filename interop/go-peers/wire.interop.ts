@@ -1,7 +1,6 @@
 import { beforeAll, describe, expect, test } from 'vitest';
 
 import { BUILD_LIMIT_MS, goBinary, serverMain } from '../harness/build.ts';
-import { Cleanup } from '../harness/cleanup.ts';
 import { type GoPeer, GoPeers } from '../harness/go-peer.ts';
 import type { Flags } from '../harness/managed-process.ts';
 import { seeActive, seeEachOther, sees } from '../harness/see-members.ts';
@@ -11,19 +10,29 @@ beforeAll(async () => {
   await Promise.all([serverMain(), goBinary('peer')]);
 }, BUILD_LIMIT_MS);
 
-async function startGo(to: Cleanup, name: string, flags: Flags, join?: string): Promise<GoPeer> {
+async function startGo(
+  to: AsyncDisposableStack,
+  name: string,
+  flags: Flags,
+  join?: string,
+): Promise<GoPeer> {
   const group = await GoPeers.start({ name, flags, ...(join && { join: [join] }) });
   return to.use(group).first;
 }
 
-async function startNode(to: Cleanup, name: string, flags: Flags, join?: string): Promise<TsNode> {
+async function startNode(
+  to: AsyncDisposableStack,
+  name: string,
+  flags: Flags,
+  join?: string,
+): Promise<TsNode> {
   const all = { ...SHARED_RING, ...flags };
   return to.use(await TsNode.start({ name, flags: all, ...(join && { join: [join] }) }));
 }
 
 /** Our node joins a Go peer, another Go peer joins our node, and all see every ring entry. */
 async function expectCluster(ours: Flags, theirs: Flags): Promise<void> {
-  await using cleanup = new Cleanup();
+  await using cleanup = new AsyncDisposableStack();
   const seed = await startGo(cleanup, 'go-seed', theirs);
   const node = await startNode(cleanup, 'ours', ours, seed.gossipAddress);
   const late = await startGo(cleanup, 'go-late', theirs, node.gossipAddress);
@@ -34,7 +43,7 @@ async function expectCluster(ours: Flags, theirs: Flags): Promise<void> {
 
 /** Nobody who asks to join gets in, in either direction, and our node tells which setting to compare. */
 async function expectApart(ours: Flags, theirs: Flags): Promise<void> {
-  await using cleanup = new Cleanup();
+  await using cleanup = new AsyncDisposableStack();
   const peer = await startGo(cleanup, 'go', theirs);
   const node = cleanup.use(
     await TsNode.start({

@@ -1,6 +1,6 @@
 module ml-interop
 
-go 1.25
+go 1.27.0
 
 require (
 	github.com/anishathalye/porcupine v1.3.1

@@ -118,7 +118,7 @@ async function go(args: readonly string[]): Promise<void> {
   } catch (error) {
     if (error instanceof Error && 'code' in error && error.code === 'ENOENT') {
       throw new HarnessError(
-        'the interop tests need Go 1.26 or newer: `go` is not on the PATH. Install it and run them again',
+        'the interop tests need Go 1.27 or newer: `go` is not on the PATH. Install it and run them again',
         { cause: error },
       );
     }

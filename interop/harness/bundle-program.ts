@@ -9,7 +9,7 @@ export async function bundleProgram(
   outfile: string,
   options: BuildOptions = { packages: 'external' },
 ): Promise<string> {
-  const forNode = { bundle: true, platform: 'node', target: 'node20', format: 'esm' } as const;
+  const forNode = { bundle: true, platform: 'node', target: 'node26', format: 'esm' } as const;
   await build({ entryPoints: [program], outfile, ...forNode, ...options });
   return outfile;
 }

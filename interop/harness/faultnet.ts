@@ -1,5 +1,4 @@
 import { goBinary } from './build.ts';
-import { Cleanup } from './cleanup.ts';
 import { ControlClient } from './control-client.ts';
 import { HarnessError } from './errors.ts';
 import { ManagedProcess } from './managed-process.ts';
@@ -139,9 +138,9 @@ export interface FaultSite {
 export class FaultSites implements AsyncDisposable {
   readonly net: FaultNet;
   readonly sites: readonly FaultSite[];
-  readonly #cleanup: Cleanup;
+  readonly #cleanup: AsyncDisposableStack;
 
-  private constructor(net: FaultNet, sites: readonly FaultSite[], cleanup: Cleanup) {
+  private constructor(net: FaultNet, sites: readonly FaultSite[], cleanup: AsyncDisposableStack) {
     this.net = net;
     this.sites = sites;
     this.#cleanup = cleanup;
@@ -152,7 +151,7 @@ export class FaultSites implements AsyncDisposable {
     seed: number,
     options: NamespaceOptions = {},
   ): Promise<FaultSites> {
-    const cleanup = new Cleanup();
+    const cleanup = new AsyncDisposableStack();
     try {
       const net = cleanup.use(await FaultNet.start(seed));
       const sites: FaultSite[] = [];

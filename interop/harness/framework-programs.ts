@@ -14,8 +14,6 @@ export interface Entry {
   readonly postgres?: { readonly schema?: string; readonly migrate?: readonly string[] };
   /** A file of `node_modules` and its arguments, which build the program. */
   readonly build?: readonly string[];
-  /** The version of Node that runs the real program. Default: that of the test. */
-  readonly node?: string;
 }
 
 const main = 'app.cjs';
@@ -92,8 +90,7 @@ export const PROGRAMS: Readonly<Record<string, Entry>> = {
     calls: ['/', '/hello/Ada', post('/api/echo', { a: 1 }), '/missing'],
     statuses: [200, 200, 200, 404],
   },
-  // restify 11 needs process.binding('http_parser'), which Node 24 lacks.
-  restify: { main, node: '22', calls: ['/hello/Ada', '/missing'], statuses: [200, 404] },
+  restify: { main, calls: ['/hello/Ada', '/missing'], statuses: [200, 404] },
   pg: {
     postgres: {},
     calls: ['/prepared', '/settings', '/locks', '/listen', '/transactions', '/timeouts'],

@@ -1,6 +1,5 @@
 import { expect } from 'vitest';
 
-import { Cleanup } from './cleanup.ts';
 import { HarnessError } from './errors.ts';
 import { eventually } from './eventually.ts';
 import { type GoPeer, GoPeers, type GoPeersOptions } from './go-peer.ts';
@@ -74,7 +73,7 @@ const FLAGS: Flags = { 'ring.heartbeat-period': '15s', 'ring.min-ready-duration'
 /** A started cluster of Go peers and our nodes in one ring. Disposal kills what still runs. */
 export class MixedCluster implements AsyncDisposable {
   readonly nodes: MixedNode[] = [];
-  readonly #cleanup = new Cleanup();
+  readonly #cleanup = new AsyncDisposableStack();
   readonly #options: MixedClusterOptions;
 
   private constructor(options: MixedClusterOptions) {

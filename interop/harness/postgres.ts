@@ -3,7 +3,6 @@ import { chmod, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import pg from 'pg';
-import { Cleanup } from './cleanup.ts';
 import { HarnessError } from './errors.ts';
 import type { FaultSite } from './faultnet.ts';
 import { ManagedProcess } from './managed-process.ts';
@@ -17,7 +16,7 @@ const BOUNCER_PORT = 6432;
 
 /** Debian's PostgreSQL in a temporary folder, which it also has its Unix socket in. */
 export class Postgres implements AsyncDisposable {
-  readonly #cleanup = new Cleanup();
+  readonly #cleanup = new AsyncDisposableStack();
   readonly #folder: string;
   #server: ManagedProcess | undefined;
 

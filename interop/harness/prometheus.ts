@@ -2,7 +2,6 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
-import { Cleanup } from './cleanup.ts';
 import { ControlClient } from './control-client.ts';
 import { HarnessError } from './errors.ts';
 import { eventually } from './eventually.ts';
@@ -38,16 +37,16 @@ interface QueryAnswer {
 /** A real Prometheus that scrapes every second, its data in a folder that goes with it. */
 export class Prometheus implements AsyncDisposable {
   readonly #http: ControlClient;
-  readonly #cleanup: Cleanup;
+  readonly #cleanup: AsyncDisposableStack;
 
-  private constructor(http: ControlClient, cleanup: Cleanup) {
+  private constructor(http: ControlClient, cleanup: AsyncDisposableStack) {
     this.#http = http;
     this.#cleanup = cleanup;
   }
 
   /** @throws {HarnessError} when the Debian package prometheus is missing or it does not start. */
   static async start(jobs: readonly ScrapeJob[]): Promise<Prometheus> {
-    const cleanup = new Cleanup();
+    const cleanup = new AsyncDisposableStack();
     try {
       const dir = await mkdtemp(join(tmpdir(), 'ml-prometheus-'));
       cleanup.defer(async () => await rm(dir, { recursive: true, force: true }));

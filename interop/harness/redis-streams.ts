@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { createClient, type RedisClientType } from '@redis/client';
 
-import type { Cleanup } from './cleanup.ts';
 import { eventually } from './eventually.ts';
 import { ManagedProcess } from './managed-process.ts';
 import { freePort } from './ports.ts';
@@ -21,7 +20,11 @@ export class RedisStreams {
     this.#redis = createClient({ url });
   }
 
-  static async start(host: string, cleanup: Cleanup, ...flags: string[]): Promise<RedisStreams> {
+  static async start(
+    host: string,
+    cleanup: AsyncDisposableStack,
+    ...flags: string[]
+  ): Promise<RedisStreams> {
     const port = await freePort();
     const own = ['--bind', host, '--port', `${port}`, '--protected-mode', 'no', '--save', ''];
     const args = [...own, ...flags];

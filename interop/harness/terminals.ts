@@ -2,7 +2,6 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 
-import { Cleanup } from './cleanup.ts';
 import { HarnessError } from './errors.ts';
 import { ManagedProcess } from './managed-process.ts';
 import { Namespace, type NamespaceOptions } from './netns.ts';
@@ -21,7 +20,7 @@ const ENV = {
 export class Terminals implements AsyncDisposable {
   readonly namespace: Namespace;
   readonly #cwd: string;
-  readonly #cleanup = new Cleanup();
+  readonly #cleanup = new AsyncDisposableStack();
   readonly #shells: ManagedProcess[] = [];
 
   private constructor(namespace: Namespace, cwd: string) {

@@ -1,4 +1,3 @@
-import { Cleanup } from './cleanup.ts';
 import { Namespace } from './netns.ts';
 
 const ZONES = ['a', 'b', 'c'] as const;
@@ -8,15 +7,18 @@ export type Zone = (typeof ZONES)[number];
 /** Three availability zones: a network namespace each, with a link of its own to each of the others. */
 export class Zones implements AsyncDisposable {
   readonly namespaces: Readonly<Record<Zone, Namespace>>;
-  readonly #cleanup: Cleanup;
+  readonly #cleanup: AsyncDisposableStack;
 
-  private constructor(namespaces: Readonly<Record<Zone, Namespace>>, cleanup: Cleanup) {
+  private constructor(
+    namespaces: Readonly<Record<Zone, Namespace>>,
+    cleanup: AsyncDisposableStack,
+  ) {
     this.namespaces = namespaces;
     this.#cleanup = cleanup;
   }
 
   static async create(): Promise<Zones> {
-    const cleanup = new Cleanup();
+    const cleanup = new AsyncDisposableStack();
     try {
       const create = async (): Promise<Namespace> => cleanup.use(await Namespace.create());
       const zones = new Zones({ a: await create(), b: await create(), c: await create() }, cleanup);

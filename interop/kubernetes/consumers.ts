@@ -1,11 +1,10 @@
 import assert from 'node:assert/strict';
-import { Cleanup } from '../harness/cleanup.ts';
 import { RedisStreams } from '../harness/redis-streams.ts';
 import { Namespace } from './namespace.ts';
 
 /** The manifest of examples/redis-streams processes each entry once through a rollout. Redis runs on the node. */
 export async function rollOutConsumers(): Promise<void> {
-  await using cleanup = new Cleanup();
+  await using cleanup = new AsyncDisposableStack();
   await using namespace = await Namespace.create('consumers');
   const nodeIp = await namespace.kubectl(
     'get nodes --output jsonpath={.items[0].status.addresses[0].address}',

@@ -5,7 +5,6 @@ import { joinKv } from '@ml/kv/node';
 import { expect, test } from 'vitest';
 import { codeBlocks } from '../../tools/code-blocks.ts';
 import { bundleProgram } from '../harness/bundle-program.ts';
-import { Cleanup } from '../harness/cleanup.ts';
 import { ManagedProcess } from '../harness/managed-process.ts';
 import { INTEROP_DIR, REPOSITORY_DIR } from '../harness/paths.ts';
 import { scratchFolder } from '../harness/scratch.ts';
@@ -33,7 +32,7 @@ function buildWorker(seed) {
 
 test('a checkpoint outlasts a deploy and a refused value, and goes with its key', async () => {
   await using kv = await joinKv({ host: '127.0.0.1', port: 0, log: false });
-  await using cleanup = new Cleanup();
+  await using cleanup = new AsyncDisposableStack();
   const [values, file, workers] = [kv.values(), await buildWorker(kv.identity.addr), []];
   const offsets = () => workers.flatMap((worker) => worker.lines('stdout')).map(Number);
   const progress = () =>

@@ -10,7 +10,6 @@ import { parse } from 'yaml';
 import { readCommand } from '../../apps/server/src/cli/command.ts';
 import { codeBlocks } from '../../tools/code-blocks.ts';
 import { BUILD_LIMIT_MS, serverMain } from '../harness/build.ts';
-import { Cleanup } from '../harness/cleanup.ts';
 import { eventually } from '../harness/eventually.ts';
 import { ManagedProcess } from '../harness/managed-process.ts';
 import { Namespace } from '../harness/netns.ts';
@@ -42,7 +41,7 @@ console.log('listening');`;
 
 const SECRET = '6f1d0c7be2a94c58a3b07d91e45f28c6';
 
-const cleanup = new Cleanup();
+const cleanup = new AsyncDisposableStack();
 let namespace: Namespace;
 let folder: string;
 let seeds: ManagedProcess;

@@ -15,7 +15,6 @@ import { freePort } from '../harness/ports.ts';
 import { Postgres } from '../harness/postgres.ts';
 import { runCommand } from '../harness/run-command.ts';
 import { scratchFolder } from '../harness/scratch.ts';
-import { nodeBinary } from '../harness/sqlite.ts';
 
 const env = { CLUSTER_SECRET: createHash('sha256').update('manual').digest('hex') };
 const program = (name: string) => join(INTEROP_DIR, 'manual/programs', name);
@@ -77,8 +76,8 @@ test('a role with only the documented grants uses all three stores', async () =>
 });
 
 test('a map outlives its process in SQLite', async () => {
-  const [node, folder] = [await nodeBinary(24), scratchFolder()];
-  const run = () => runCommand([node, program('starts.mjs')], folder);
+  const folder = scratchFolder();
+  const run = () => runCommand([process.execPath, program('starts.mjs')], folder);
   expect([await run(), await run()]).toEqual(['1\n', '2\n']);
 });
 

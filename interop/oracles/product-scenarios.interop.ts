@@ -1,6 +1,5 @@
 import { readScenario, runScenario } from '@ml/sim';
 import { beforeAll, describe, expect, test } from 'vitest';
-import { Cleanup } from '../harness/cleanup.ts';
 import { RealRun } from './product-scenarios/real-run.ts';
 import { NODES, SITUATIONS } from './product-scenarios/situations.ts';
 
@@ -35,7 +34,7 @@ const realSamples = new Map();
 
 // All at once, since they mostly wait. Simulating meanwhile would delay their samples.
 beforeAll(async () => {
-  await using cleanup = new Cleanup();
+  await using cleanup = new AsyncDisposableStack();
   const runs = [];
   for (const situation of SITUATIONS) runs.push(cleanup.use(await RealRun.prepare(situation)));
   await Promise.all(

@@ -1,11 +1,10 @@
-/** The README's commands with the newest Node and npm. Like git.install.ts, it uses the last commit. */
-import { delimiter, dirname, join } from 'node:path';
+/** The README's commands with the newest npm. Like git.install.ts, it uses the last commit. */
+import { delimiter, join } from 'node:path';
 import { beforeEach, expect, test } from 'vitest';
 
 import { REPOSITORY_DIR } from '../harness/paths.ts';
 import { runCommand } from '../harness/run-command.ts';
 import { scratchFolder } from '../harness/scratch.ts';
-import { nodeBinary } from '../harness/sqlite.ts';
 import { Terminals } from '../harness/terminals.ts';
 import { installFromGit, userProject } from './user-project.ts';
 
@@ -20,10 +19,9 @@ beforeEach(() => {
 async function newestPath() {
   const { folder, run } = userProject();
   await run('npm', 'install', 'npm@12');
-  const folders = [dirname(await nodeBinary(26)), join(folder, 'node_modules/.bin')];
-  const PATH = [...folders, process.env.PATH].join(delimiter);
-  const versions = await runCommand(['sh', '-c', 'node -v; npm -v'], folder, { PATH });
-  expect(versions).toMatch(/^v26\..*\n12\./);
+  const PATH = [join(folder, 'node_modules/.bin'), process.env.PATH].join(delimiter);
+  const versions = await runCommand(['sh', '-c', 'npm -v'], folder, { PATH });
+  expect(versions).toMatch(/^12\./);
   return PATH;
 }
 

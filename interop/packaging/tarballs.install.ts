@@ -72,7 +72,7 @@ test('esbuild bundles one copy, in both module formats', async () => {
 
 test('runPerKey() with options of type any compiles as either kind of tasks', async () => {
   const { run } = userProject();
-  await run('npm', 'install', tarball('packages/ring'), '@types/node@20');
+  await run('npm', 'install', tarball('packages/ring'), '@types/node@26');
   const tsc = join(REPOSITORY_DIR, 'node_modules/typescript/bin/tsc');
   const flags = ['--strict', '--module', 'nodenext', '--types', 'node'];
   expect(await run('node', tsc, ...flags, 'task-options.mts')).toBe('');
@@ -86,7 +86,7 @@ test('Fastify and Hono need neither casts nor the packages of Express, which are
     '@fastify/session@11',
     'hono-rate-limiter@0.5',
   ];
-  await run('npm', 'install', cluster, '@types/node@20', ...libraries);
+  await run('npm', 'install', cluster, '@types/node@26', ...libraries);
   const tsc = join(REPOSITORY_DIR, 'node_modules/typescript/bin/tsc');
   const flags = [
     '--strict',

@@ -18,7 +18,6 @@ import {
   ProductCluster,
   pyroscope,
 } from '../../apps/server/test/support/product-cluster.ts';
-import { Cleanup } from '../harness/cleanup.ts';
 import { Scrapes } from '../harness/scrapes.ts';
 
 const run = promisify(execFile);
@@ -224,7 +223,7 @@ const productTroubles: readonly ProductTrouble[] = [
   },
 ];
 
-let cleanup = new Cleanup();
+let cleanup = new AsyncDisposableStack();
 let dir: string;
 
 beforeEach(async () => {
@@ -234,7 +233,7 @@ beforeEach(async () => {
 
 afterEach(async () => {
   await cleanup[Symbol.asyncDispose]();
-  cleanup = new Cleanup();
+  cleanup = new AsyncDisposableStack();
 });
 
 /** Gives a node a listener with a certificate that is valid for so many days. @returns the path of the certificate */

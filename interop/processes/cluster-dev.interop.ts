@@ -4,14 +4,13 @@ import { afterEach, beforeAll, expect, test } from 'vitest';
 
 import type { ClusterView } from '../../apps/server/src/contract/schema/cluster.ts';
 import { BUILD_LIMIT_MS, serverMain } from '../harness/build.ts';
-import { Cleanup } from '../harness/cleanup.ts';
 import { ControlClient } from '../harness/control-client.ts';
 import { DevCluster, ringStates } from '../harness/dev-cluster.ts';
 import { eventually } from '../harness/eventually.ts';
 import { freePort } from '../harness/ports.ts';
 
 const ALL = ['dev-1', 'dev-2', 'dev-3'];
-let cleanup = new Cleanup();
+let cleanup = new AsyncDisposableStack();
 
 beforeAll(async () => {
   await serverMain();
@@ -19,7 +18,7 @@ beforeAll(async () => {
 
 afterEach(async () => {
   await cleanup[Symbol.asyncDispose]();
-  cleanup = new Cleanup();
+  cleanup = new AsyncDisposableStack();
 });
 
 /** Waits until the ring pages at all these addresses show exactly these instances, all ACTIVE. */

@@ -7,7 +7,6 @@ import { expect, test } from 'vitest';
 import { parse, parseAllDocuments } from 'yaml';
 
 import { serverMain } from '../harness/build.ts';
-import { Cleanup } from '../harness/cleanup.ts';
 import { ManagedProcess } from '../harness/managed-process.ts';
 import { REPOSITORY_DIR } from '../harness/paths.ts';
 import { scratchFolder } from '../harness/scratch.ts';
@@ -21,7 +20,11 @@ const read = (path: string) => readFileSync(join(REPOSITORY_DIR, 'deploy', path)
 const urlOf = ({ namespace }: Host) => `http://${namespace.address}:4040`;
 
 /** Starts a server on each host, under a host name and with folders of its own, and waits until they are one ring. */
-async function startAll(cleanup: Cleanup, hosts: readonly Host[], args: readonly string[]) {
+async function startAll(
+  cleanup: AsyncDisposableStack,
+  hosts: readonly Host[],
+  args: readonly string[],
+) {
   for (const [at, { namespace, lanAddress }] of hosts.entries()) {
     const root = scratchFolder();
     const local = (text: string) =>
@@ -51,14 +54,22 @@ async function startAll(cleanup: Cleanup, hosts: readonly Host[], args: readonly
   }
 }
 
-async function startDns(cleanup: Cleanup, namespace: Host['namespace'], records: string[]) {
+async function startDns(
+  cleanup: AsyncDisposableStack,
+  namespace: Host['namespace'],
+  records: string[],
+) {
   const args = ['--no-daemon', '--conf-file=/dev/null', '--no-resolv', '--no-hosts', '--local=/#/'];
   const dns = { name: 'dns', command: 'dnsmasq', args: [...args, ...records], namespace };
   await cleanup.use(await ManagedProcess.start(dns)).line(/started/);
 }
 
 /** A server without the secret is refused, and says so. */
-async function expectClosedGossip(cleanup: Cleanup, [seed, other]: readonly Host[], label: string) {
+async function expectClosedGossip(
+  cleanup: AsyncDisposableStack,
+  [seed, other]: readonly Host[],
+  label: string,
+) {
   const stranger = await ManagedProcess.start({
     name: 'stranger',
     command: execPath,
@@ -85,7 +96,7 @@ async function expectValuesWithToken(hosts: readonly Host[]) {
 }
 
 test('the systemd unit makes a closed cluster that serves values on loopback', async () => {
-  await using cleanup = new Cleanup();
+  await using cleanup = new AsyncDisposableStack();
   const { hosts } = await createLan(cleanup, 3);
   const [, line] = /^ExecStart=.* ml-server (.*)$/m.exec(read('systemd/ml-server.service'));
   // systemd 249 refuses a unit with the specifier of the credentials, which came with 251.
@@ -101,7 +112,7 @@ test('the systemd unit makes a closed cluster that serves values on loopback', a
 }, 300_000);
 
 test('the StatefulSet makes a closed cluster that serves values with the token', async () => {
-  await using cleanup = new Cleanup();
+  await using cleanup = new AsyncDisposableStack();
   const { lan, hosts } = await createLan(cleanup, 3);
   const manifests = parseAllDocuments(read('kubernetes/ml-server.yaml')).map((one) => one.toJS());
   const seeds = manifests.find(({ spec }) => spec.clusterIP === 'None');
@@ -119,7 +130,7 @@ test('the StatefulSet makes a closed cluster that serves values with the token',
 }, 300_000);
 
 test('the compose file makes a closed cluster that serves values with the token', async () => {
-  await using cleanup = new Cleanup();
+  await using cleanup = new AsyncDisposableStack();
   const { lan, hosts } = await createLan(cleanup, 3);
   const { services } = parse(read('compose.yaml'), { merge: true });
   const records = Object.keys(services).map(

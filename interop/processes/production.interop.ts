@@ -7,7 +7,6 @@ import { beforeAll, expect, test } from 'vitest';
 
 import { commandsOf } from '../../tools/code-blocks.ts';
 import { serverMain } from '../harness/build.ts';
-import { Cleanup } from '../harness/cleanup.ts';
 import { CoreDns, ZONE } from '../harness/coredns.ts';
 import { eventually } from '../harness/eventually.ts';
 import { ManagedProcess } from '../harness/managed-process.ts';
@@ -15,7 +14,6 @@ import { Namespace } from '../harness/netns.ts';
 import { INTEROP_DIR, REPOSITORY_DIR } from '../harness/paths.ts';
 import { runCommand } from '../harness/run-command.ts';
 import { scratchFolder } from '../harness/scratch.ts';
-import { nodeBinary } from '../harness/sqlite.ts';
 import { createLan } from './production/hosts.ts';
 import { Traffic, wrongRuns } from './production/traffic.ts';
 
@@ -49,14 +47,14 @@ async function moreRuns(log: () => string, more: number) {
 }
 
 test('on three hosts, deploys, scaling and a secret rotation lose nothing', LIMIT, async () => {
-  await using cleanup = new Cleanup();
+  await using cleanup = new AsyncDisposableStack();
   const { lan, hosts } = await createLan(cleanup, 3);
   const records = Object.fromEntries(
     hosts.map(({ lanAddress }, at) => [`host-${at}`, [`A ${lanAddress}`]]),
   );
   const dns = cleanup.use(await CoreDns.start({ namespace: lan, records }));
   const all = [];
-  const [command, DATA_FILE] = [await nodeBinary(24), join(scratchFolder(), 'cluster.db')];
+  const [command, DATA_FILE] = [process.execPath, join(scratchFolder(), 'cluster.db')];
   const list = () =>
     dns.patchRecords({
       shop: all.filter(({ gone }) => !gone).map(({ at }) => `SRV 0 1 ${7000 + at} host-${at % 3}`),
@@ -134,7 +132,7 @@ test('on three hosts, deploys, scaling and a secret rotation lose nothing', LIMI
 
 test("with the commands of the example's README, a PM2 reload loses nothing", LIMIT, async () => {
   await serverMain();
-  await using cleanup = new Cleanup();
+  await using cleanup = new AsyncDisposableStack();
   const namespace = cleanup.use(await Namespace.create());
   const home = scratchFolder();
   // By default, the database would stay in the checkout.

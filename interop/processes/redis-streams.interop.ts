@@ -7,7 +7,6 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, test } from 'vitest';
 import { commandsOf } from '../../tools/code-blocks.ts';
-import { Cleanup } from '../harness/cleanup.ts';
 import { ManagedProcess } from '../harness/managed-process.ts';
 import { REPOSITORY_DIR } from '../harness/paths.ts';
 import { freePort } from '../harness/ports.ts';
@@ -47,7 +46,7 @@ async function slowLink(first, delayMs, cleanup) {
 test.each([0, 300])(
   'with %i ms of work, each entry is recorded once through deploys and faults',
   async (workMs) => {
-    await using cleanup = new Cleanup();
+    await using cleanup = new AsyncDisposableStack();
     await runCommand(['npm', 'run', 'bundle'], EXAMPLE);
     const redis = await RedisStreams.start('127.0.0.1', cleanup);
     const link = await slowLink(redis.url, workMs, cleanup);
@@ -135,7 +134,7 @@ test.each([
 ])(
   'in %s, it continues from the offset of an earlier release, and follows a planned failover',
   async (_mode, isCluster, offsetKey) => {
-    await using cleanup = new Cleanup();
+    await using cleanup = new AsyncDisposableStack();
     await runCommand(['npm', 'run', 'bundle'], EXAMPLE);
     const { old, next, failOver } = await replicated(isCluster, cleanup);
     const done = await old.send('XADD', 'orders:7', '*', 'item', 'tea');

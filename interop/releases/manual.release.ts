@@ -47,7 +47,7 @@ const programs = ['README.md', ...readmes, ...inRelease('docs/guides')].flatMap(
 
 async function run(name: string, code: string) {
   const file = `${name.replace(/\W/g, '-')}.mjs`;
-  writeFileSync(join(project, file), transformSync(code, { loader: 'ts', target: 'node20' }).code);
+  writeFileSync(join(project, file), transformSync(code, { loader: 'ts', target: 'node26' }).code);
   const child = spawn(join(REPOSITORY_DIR, 'tools/isolated.sh'), [execPath, file], {
     cwd: project,
   });

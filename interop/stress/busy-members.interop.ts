@@ -3,7 +3,6 @@ import { fileURLToPath } from 'node:url';
 import { test } from 'vitest';
 
 import { authority, filesOf, leaf, saved } from '../../packages/transport/test/helpers/pki.ts';
-import { Cleanup } from '../harness/cleanup.ts';
 import { eventually } from '../harness/eventually.ts';
 import { GoPeers } from '../harness/go-peer.ts';
 import { ManagedProcess } from '../harness/managed-process.ts';
@@ -14,9 +13,12 @@ const PROGRAM = fileURLToPath(new URL('busy/member-program.ts', import.meta.url)
 const root = authority('root');
 
 /** Instances with turns of 0.1, 1 and 3 s join idle ones, and run for 70 s. */
-async function spike({ peers, count, periodS, hasTls, turnsMs = [100, 1000, 3000] }, { expect }) {
+async function spike(
+  { peers, count, periodS, hasTls, hasLateJoin, turnsMs = [100, 1000, 3000] },
+  { expect },
+) {
   using files = saved(filesOf([leaf(root)], [root]));
-  await using cleanup = new Cleanup();
+  await using cleanup = new AsyncDisposableStack();
   const config = { heartbeatPeriodMs: periodS * 1000, heartbeatTimeoutMs: periodS * 5000 };
   const ours = [];
   const start = async (name, count, turnMs, join) => {
@@ -37,8 +39,14 @@ async function spike({ peers, count, periodS, hasTls, turnsMs = [100, 1000, 3000
   }
   const seed = go ? go.first.gossipAddress : await start('idle', count, 0);
   const busy = await Promise.all(turnsMs.map((ms) => start(`busy${ms}`, 1, ms, seed)));
-  // Among dskit's members, a join waits behind their packets.
-  await Promise.all([sleep(70_000), go || start('late', 1, 1000, busy[2])]);
+  const joinLate = async () => {
+    if (!go) return await start('late', 1, 1000, busy[2]);
+    if (!hasLateJoin) return;
+    // By then dskit's packets have filled the accept queues of the busy members, whose values the newcomer must pull.
+    await sleep(10_000);
+    await start('late', 1, 0, seed);
+  };
+  await Promise.all([sleep(70_000), joinLate()]);
 
   for (const member of ours) {
     await member.line(/oldestS/);
@@ -61,7 +69,7 @@ const CLAIM =
 test.concurrent.for([
   { peers: 'ours', count: 5, periodS: 2, hasTls: false },
   { peers: 'ours', count: 5, periodS: 2, hasTls: true },
-  { peers: 'dskit', count: 5, periodS: 2, hasTls: false },
+  { peers: 'dskit', count: 5, periodS: 2, hasTls: false, hasLateJoin: true },
 ])(CLAIM, { timeout: 400_000 }, spike);
 
 test.for([

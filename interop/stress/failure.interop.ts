@@ -2,7 +2,6 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 
 import { BUILD_LIMIT_MS, goBinary } from '../harness/build.ts';
-import { Cleanup } from '../harness/cleanup.ts';
 import { eventually } from '../harness/eventually.ts';
 import { MixedCluster, type MixedNode, PROBE_INTERVAL_MS } from '../harness/mixed-cluster.ts';
 import { freePort } from '../harness/ports.ts';
@@ -21,7 +20,7 @@ const VERDICT_LIMIT_MS = 190_000;
 const LEAVE_SEEN_MS = 1000;
 const RECLAIM_MS = 1000;
 
-const cleanup = new Cleanup();
+const cleanup = new AsyncDisposableStack();
 let cluster: MixedCluster;
 
 beforeAll(async () => {

@@ -1,7 +1,6 @@
 import { afterEach, beforeAll, describe, expect, test } from 'vitest';
 
 import { BUILD_LIMIT_MS, goBinary } from '../harness/build.ts';
-import { Cleanup } from '../harness/cleanup.ts';
 import { eventually } from '../harness/eventually.ts';
 import { FaultSites } from '../harness/faultnet.ts';
 import { type GoPeer, GoPeers } from '../harness/go-peer.ts';
@@ -14,11 +13,11 @@ import {
 } from '../harness/net-probe.ts';
 import { seesOnlyActive } from '../harness/sees-only-active.ts';
 
-let cleanup = new Cleanup();
+let cleanup = new AsyncDisposableStack();
 
 afterEach(async () => {
   await cleanup[Symbol.asyncDispose]();
-  cleanup = new Cleanup();
+  cleanup = new AsyncDisposableStack();
 });
 
 describe('the fault-injecting network', () => {

@@ -7,7 +7,6 @@ import { encodeStreamMessage } from '@ml/gossip/wire';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 
 import { BUILD_LIMIT_MS, goBinary, serverMain } from '../harness/build.ts';
-import { Cleanup } from '../harness/cleanup.ts';
 import { type GoPeer, GoPeers } from '../harness/go-peer.ts';
 import { RealTime } from '../harness/real-time.ts';
 import { seeEachOther } from '../harness/see-members.ts';
@@ -19,7 +18,7 @@ const FLOOD_MS = Number(process.env['ML_INTEROP_FLOOD_MS'] ?? 15_000);
 const ATTACKER = '127.0.0.66';
 const MAX_RSS_MIB = 300;
 
-const cleanup = new Cleanup();
+const cleanup = new AsyncDisposableStack();
 let ours: TsNode;
 let peers: readonly GoPeer[];
 

@@ -4,7 +4,6 @@ import { ringCodec } from '@ml/ring';
 import { beforeAll, describe, expect, test } from 'vitest';
 
 import { BUILD_LIMIT_MS, goBinary, serverMain } from '../harness/build.ts';
-import { Cleanup } from '../harness/cleanup.ts';
 import { eventually } from '../harness/eventually.ts';
 import { type GoPeer, GoPeers, type InstancePatch } from '../harness/go-peer.ts';
 import type { Flags } from '../harness/managed-process.ts';
@@ -19,12 +18,22 @@ beforeAll(async () => {
 /** Nothing but gossip carries changes, once joined. */
 const GOSSIP_ONLY = { 'memberlist.pullpush-interval': '1h' } as const;
 
-async function startGo(to: Cleanup, name: string, flags: Flags, join?: string): Promise<GoPeer> {
+async function startGo(
+  to: AsyncDisposableStack,
+  name: string,
+  flags: Flags,
+  join?: string,
+): Promise<GoPeer> {
   const group = await GoPeers.start({ name, flags, ...(join && { join: [join] }) });
   return to.use(group).first;
 }
 
-async function startNode(to: Cleanup, name: string, flags: Flags, join?: string): Promise<TsNode> {
+async function startNode(
+  to: AsyncDisposableStack,
+  name: string,
+  flags: Flags,
+  join?: string,
+): Promise<TsNode> {
   const all = { ...SHARED_RING, ...flags };
   return to.use(await TsNode.start({ name, flags: all, ...(join && { join: [join] }) }));
 }
@@ -43,7 +52,7 @@ describe('a change of more than 64 KiB', () => {
   const PUSHES = 'memberlist_client_state_pushes_total';
 
   test.concurrent('of a Go peer reaches our node in one packet', async () => {
-    await using cleanup = new Cleanup();
+    await using cleanup = new AsyncDisposableStack();
     const seed = await startGo(cleanup, 'go', GOSSIP_ONLY);
     const ours = await startNode(cleanup, 'ours', GOSSIP_ONLY, seed.gossipAddress);
     await ours.process.line(/msg="joined the cluster"/);
@@ -65,7 +74,7 @@ describe('a change of more than 64 KiB', () => {
   });
 
   test.concurrent('of our node reaches a Go peer in one packet', async () => {
-    await using cleanup = new Cleanup();
+    await using cleanup = new AsyncDisposableStack();
     const seed = await startGo(cleanup, 'go', GOSSIP_ONLY);
     const flags = { ...GOSSIP_ONLY, 'ring.num-tokens': COUNT, 'ring.heartbeat-period': '1s' };
     const ours = await startNode(cleanup, 'ours', flags, seed.gossipAddress);
@@ -88,7 +97,7 @@ describe('a change of more than 64 KiB', () => {
 
 describe('a ring of 5 MiB', () => {
   test.concurrent('travels by push/pull from a Go peer to our node and on to another Go peer, unchanged', async () => {
-    await using cleanup = new Cleanup();
+    await using cleanup = new AsyncDisposableStack();
     const flags = { ...GOSSIP_ONLY, 'memberlist.stream-timeout': '20s' };
     const key = 'collectors/big';
     const first = cleanup.use(await GoPeers.start({ name: 'first', flags }));
@@ -120,7 +129,7 @@ describe('a ring of 5 MiB', () => {
 });
 
 /** One of our nodes in this process, as a program embeds it. */
-async function embed(to: Cleanup, join: string): Promise<Cluster> {
+async function embed(to: AsyncDisposableStack, join: string): Promise<Cluster> {
   const cluster = await joinCluster({
     name: 'embedded',
     join: [join],
@@ -148,7 +157,7 @@ describe('a deleted key', () => {
   }
 
   test.concurrent('vanishes everywhere, whether a Go peer or our node deletes it', async () => {
-    await using cleanup = new Cleanup();
+    await using cleanup = new AsyncDisposableStack();
     const seed = await startGo(cleanup, 'seed', OBSOLETE_SOON);
     const ours = await startNode(cleanup, 'ours', OBSOLETE_SOON, seed.gossipAddress);
     const late = await startGo(cleanup, 'late', OBSOLETE_SOON, ours.gossipAddress);
@@ -180,7 +189,7 @@ describe('a deleted key', () => {
 
 describe('a value', () => {
   test.concurrent('of a codec that our node does not know is refused and counted, and harms nothing', async () => {
-    await using cleanup = new Cleanup();
+    await using cleanup = new AsyncDisposableStack();
     const flags = { 'text-codecs': 'note' };
     const seed = await startGo(cleanup, 'seed', flags);
     const ours = await startNode(cleanup, 'ours', {}, seed.gossipAddress);

@@ -4,7 +4,6 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { expect, test } from 'vitest';
 
 import { bundleProgram } from '../harness/bundle-program.ts';
-import { Cleanup } from '../harness/cleanup.ts';
 import { ControlClient } from '../harness/control-client.ts';
 import { eventually } from '../harness/eventually.ts';
 import { ManagedProcess } from '../harness/managed-process.ts';
@@ -33,7 +32,7 @@ const PROGRAM = await bundleProgram(
 /** Programs in one ring, each a process. Disposal kills them. */
 class Programs implements AsyncDisposable {
   readonly running = new Map<string, Program>();
-  readonly #cleanup = new Cleanup();
+  readonly #cleanup = new AsyncDisposableStack();
 
   async start(name: string, clockAheadMs = 0): Promise<Program> {
     const settings: RingProgramSettings = {

@@ -56,7 +56,7 @@ export async function shrunk(
 ): Promise<Uint8Array> {
   let best = input;
   for (let size = best.length >> 1; size >= 1; size >>= 1) {
-    for (let at = 0; at < best.length; ) {
+    for (let at = 0; at < best.length;) {
       const shorter = replaced(best, { at, removed: size, added: [] });
       if (await fails(shorter)) best = shorter;
       else at += size;

@@ -21,7 +21,7 @@ const config: RolldownOptions = {
   resolve: { conditionNames: ['@ml/source', 'node', 'import', 'default'] },
   external: NOT_BUNDLED,
   tsconfig: 'tsconfig.build.json',
-  transform: { target: 'es2023' },
+  transform: { target: 'es2025' },
   plugins: [
     { name: 'clean', buildStart: removeOldChunks },
     {

@@ -6,13 +6,8 @@ import { build, type Plugin } from 'rolldown';
 import { copyLicenses } from './licenses.ts';
 import type { Package } from './workspace.ts';
 
-/**
- * Jest runs modules in a realm of its own. Before Node 24 that realm lacks the disposal symbols, and errors that Node
- * creates (`ENOENT`, an abort) are not instances of its `Error`.
- */
-const REALM_PRELUDE = `Symbol.dispose ??= Symbol.for('nodejs.dispose');
-Symbol.asyncDispose ??= Symbol.for('nodejs.asyncDispose');
-const ErrorOfAnyRealm = {
+/** Jest runs modules in a realm of its own. Errors that Node creates (`ENOENT`, an abort) are not instances of its `Error`. */
+const REALM_PRELUDE = `const ErrorOfAnyRealm = {
   [Symbol.hasInstance]: (value) =>
     value instanceof Error || / (Error|DOMException)]$/.test(Object.prototype.toString.call(value)),
 };`;

@@ -28,7 +28,7 @@ export function standaloneReadme(markdown: string, folder: string, host?: string
 /** Replaces the README in a tarball. pnpm has no hook for that, and `tar` would put the time of day into the archive. */
 export function editReadme(tarball: string, edit: (markdown: string) => string): void {
   const tar = gunzipSync(readFileSync(tarball));
-  for (let at = 0; tar[at]; ) {
+  for (let at = 0; tar[at];) {
     const header = tar.subarray(at, at + BLOCK_BYTES);
     const size = Number.parseInt(header.toString('ascii', SIZE_AT, SIZE_AT + 12), 8);
     const start = at + BLOCK_BYTES;

@@ -5,7 +5,6 @@ import { InstanceDesc, RingDesc, Tokens } from '@ml/ring/model';
 import { VirtualRuntime } from '@ml/runtime/virtual';
 import { SimNetwork } from '@ml/transport/sim';
 import { readConfig, readFlags } from '../src/cli/read-config.ts';
-import { groupBy } from '../src/contract/group-by.ts';
 import { ServerMember } from '../src/member/member.ts';
 import { monitorVerdicts } from '../src/verdicts/monitor.ts';
 import { ClusterWatch } from '../src/watch/cluster-watch.ts';
@@ -86,7 +85,7 @@ export class ScriptedCluster implements Faults {
     const zones =
       scenario === 'alone' ? [] : cluster.#populate(size, scenario === 'no-keys' ? 0 : TOKENS);
     const events = eventsOf(scenario, zones).filter(([agoMs]) => agoMs < uptimeMs);
-    const due = groupBy(events, ([agoMs]) => `${Math.ceil(agoMs / STEP_MS)}`);
+    const due = Map.groupBy(events, ([agoMs]) => `${Math.ceil(agoMs / STEP_MS)}`);
     await cluster.runtime.runFor(START_STEPS * STEP_MS);
     for (let left = uptimeMs / STEP_MS - START_STEPS; left > 0; left--) {
       for (const [, run] of due.get(`${left}`) ?? []) run(cluster);
@@ -104,7 +103,7 @@ export class ScriptedCluster implements Faults {
       ({ isBeating }, at) => isBeating && (step === 0 || (at + step) % HEARTBEAT_STEPS === 0),
     );
     const client = this.member.kv.client(ringCodec);
-    const writes = [...groupBy(due, ({ key }) => key)].map(([key, beating]) =>
+    const writes = [...Map.groupBy(due, ({ key }) => key)].map(([key, beating]) =>
       client.cas(key, (desc = RingDesc.empty) =>
         beating.reduce((ring, { entry }) => ring.set(entry.with({ heartbeatUnixS })), desc),
       ),

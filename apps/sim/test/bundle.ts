@@ -24,7 +24,7 @@ export async function bundled(source: string): Promise<Bundle> {
     build: {
       ssr: fileURLToPath(new URL(source, import.meta.url)),
       outDir,
-      target: 'node20',
+      target: 'node26',
       emptyOutDir: true,
       rollupOptions: { output: { entryFileNames: 'bundle.mjs' } },
     },

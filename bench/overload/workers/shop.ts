@@ -69,7 +69,7 @@ async function inRedis(address: string): Promise<Stores> {
 
 function burnCpu(ms: number): void {
   const usedMs = (): number => (process.cpuUsage().user + process.cpuUsage().system) / 1000;
-  for (const endMs = usedMs() + ms; usedMs() < endMs; ) JSON.stringify(process.versions);
+  for (const endMs = usedMs() + ms; usedMs() < endMs;) JSON.stringify(process.versions);
 }
 
 const { sessions, limits, codes } = await (redis === undefined ? inCluster() : inRedis(redis));

@@ -1,5 +1,5 @@
 # In the example's folder: npm run bundle && docker build --file deploy/Dockerfile --tag shop:1 dist
-FROM node:24-slim
+FROM node:26-slim
 # The kernel drops a signal for process 1 until it has a handler. Under tini, Node is an ordinary process.
 RUN apt-get update && apt-get install --yes --no-install-recommends tini && rm -rf /var/lib/apt/lists/*
 COPY service.mjs /app/service.mjs

@@ -5,10 +5,7 @@ const INSTANCES = 3;
 // Each worker takes the next free port from 7946. During a reload, old and new workers run side by side.
 const seeds = Array.from({ length: 2 * INSTANCES }, (_, index) => `127.0.0.1:${7946 + index}`);
 
-const data = { DATA_FILE: process.env.DATA_FILE ?? join(__dirname, '../data/cluster.db') };
-// Node 20 needs better-sqlite3: install version 12, and set DATA_FILE.
-const persists = Boolean(process.env.DATA_FILE || process.getBuiltinModule('node:sqlite'));
-if (!persists) console.warn('This Node has no SQLite, so sessions end with the last worker.');
+const DATA_FILE = process.env.DATA_FILE ?? join(__dirname, '../data/cluster.db');
 
 module.exports = {
   apps: [
@@ -18,7 +15,7 @@ module.exports = {
       // The workers share one HTTP port. With ownerRouter, each must also listen on a port of its own.
       exec_mode: 'cluster',
       instances: INSTANCES,
-      env: { CLUSTER_HOST: '127.0.0.1', JOIN: seeds.join(','), ...(persists && data) },
+      env: { CLUSTER_HOST: '127.0.0.1', JOIN: seeds.join(','), DATA_FILE },
       // An old worker stops only when its successor has joined, and then gets the 25 s of shutdown().
       wait_ready: true,
       listen_timeout: 60_000,

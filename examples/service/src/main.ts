@@ -66,7 +66,7 @@ io.on('connection', (socket) => {
 
 try {
   await cluster.ready({ timeoutMs: 0, signal: stopping });
-  // Not createServer(): on Node 24, an import of node:http also loads fetch, a seventh of the start's CPU time.
+  // Not createServer(): an import of node:http also loads fetch, a seventh of the start's CPU time.
   const server = app.listen(Number(PORT));
   io.attach(server);
   await once(server, 'listening');

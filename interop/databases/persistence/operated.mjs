@@ -6,7 +6,7 @@ import { joinCluster } from '@ml/cluster';
 import { postgresStore } from '@ml/cluster/postgres';
 
 // The tests of a full heap count on the size of this program. So pg is loaded only for PostgreSQL, and node:http is not
-// imported: on Node 24 that would also load an HTTP client.
+// imported: that would also load an HTTP client.
 const { createServer } = process.getBuiltinModule('node:http');
 const options = JSON.parse(process.argv[2]);
 if (options.persist?.store.database) {

@@ -1,9 +1,9 @@
 import { join } from 'node:path';
+import { execPath } from 'node:process';
 import { onTestFinished } from 'vitest';
 import { HarnessError } from '../../harness/errors.ts';
 import { ManagedProcess } from '../../harness/managed-process.ts';
 import { INTEROP_DIR } from '../../harness/paths.ts';
-import { nodeBinary } from '../../harness/sqlite.ts';
 
 export const OPERATED: string = join(INTEROP_DIR, 'databases/persistence/operated.mjs');
 
@@ -24,18 +24,15 @@ export interface Replica {
   stop(): Promise<void>;
 }
 
-let node: Promise<string> | undefined;
-
 /** Resolves when `joinCluster()` has. The process ends with the test. */
 export async function startReplica(
   options: object,
   others: readonly Replica[] = [],
   { program = OPERATED, flags = [], env = {} }: Launch = {},
 ): Promise<Replica> {
-  node ??= nodeBinary(24);
   const argument = JSON.stringify({ ...options, join: others.map(({ address }) => address) });
   const args = [...flags, program, argument];
-  const process = await ManagedProcess.start({ name: 'replica', command: await node, args, env });
+  const process = await ManagedProcess.start({ name: 'replica', command: execPath, args, env });
   onTestFinished(() => process[Symbol.asyncDispose]());
   const { address, port } = await process.firstJson<{ address: string; port: number }>();
   const call = async (...command: readonly unknown[]): Promise<unknown> => {

@@ -3,7 +3,6 @@ import { join } from 'node:path';
 import { execPath } from 'node:process';
 import { pathToFileURL } from 'node:url';
 import { bundleProgram } from '../../harness/bundle-program.ts';
-import { Cleanup } from '../../harness/cleanup.ts';
 import { ManagedProcess } from '../../harness/managed-process.ts';
 import { REPOSITORY_DIR } from '../../harness/paths.ts';
 import { freePort } from '../../harness/ports.ts';
@@ -39,7 +38,7 @@ export class Site implements AsyncDisposable {
   readonly #program: string;
   readonly #env: Readonly<Record<string, string>>;
   readonly #replicas = new Map<number, ManagedProcess>();
-  readonly #cleanup = new Cleanup();
+  readonly #cleanup = new AsyncDisposableStack();
 
   /** @param folder for the bundle and the balancer's configuration @param env tells the replicas where to save */
   static async create(folder: string, env: Readonly<Record<string, string>>): Promise<Site> {

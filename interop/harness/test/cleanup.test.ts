@@ -1,11 +1,10 @@
 import { expect, test } from 'vitest';
 
-import { Cleanup } from '../cleanup.ts';
 import { HarnessError } from '../errors.ts';
 
 test('disposal goes backwards and does not stop at a failure', async () => {
   const order: string[] = [];
-  const cleanup = new Cleanup();
+  const cleanup = new AsyncDisposableStack();
   cleanup.defer(async () => order.push('first'));
   cleanup.defer(async () => {
     throw new HarnessError('stuck');

@@ -57,6 +57,7 @@ export class Hits {
     this.#hit([victim], 6);
     fleet.runtime.timers.after(seconds * 1000, () => victim.resume());
     for (let turn = 0; turn < 4 * (seconds + 3); turn += 1) {
+      // biome-ignore lint/suspicious/noUnnecessaryConditions: the timer resumes it
       this.#hit(victim.isPaused ? others : fleet.living, 1);
       await fleet.wait(0.25);
     }

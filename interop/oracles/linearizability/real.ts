@@ -4,7 +4,6 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { seededRandom } from '@ml/runtime';
-import { Cleanup } from '../../harness/cleanup.ts';
 import { ManagedProcess } from '../../harness/managed-process.ts';
 import { FROM_SOURCE } from '../../harness/paths.ts';
 import type { Call, History } from './history.ts';
@@ -25,7 +24,7 @@ interface Replica {
 
 /** Runs the workload on real processes, through a join, a graceful leave, and `kill -9` of all that share one address. */
 export async function runReal(seed: number): Promise<History> {
-  await using cleanup = new Cleanup();
+  await using cleanup = new AsyncDisposableStack();
   const folder = mkdtempSync(join(tmpdir(), 'ml-history-'));
   cleanup.defer(() => rm(folder, { recursive: true }));
   const random = seededRandom(seed);

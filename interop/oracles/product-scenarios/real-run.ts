@@ -1,6 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { RunResult, Scenario } from '@ml/sim';
-import { Cleanup } from '../../harness/cleanup.ts';
 import { CoreDns, ZONE } from '../../harness/coredns.ts';
 import { HarnessError } from '../../harness/errors.ts';
 import { type FaultSite, FaultSites } from '../../harness/faultnet.ts';
@@ -21,7 +20,7 @@ interface Node {
 
 /** Carries out a scenario's timeline on dskit processes, each in a network namespace, and samples them each second. */
 export class RealRun implements AsyncDisposable {
-  readonly #cleanup: Cleanup;
+  readonly #cleanup: AsyncDisposableStack;
   readonly #sites: FaultSites;
   readonly #dns: CoreDns;
   readonly #situation: Situation;
@@ -29,7 +28,12 @@ export class RealRun implements AsyncDisposable {
   /** One side of the partition that is in force. */
   #side: readonly string[] = [];
 
-  private constructor(situation: Situation, sites: FaultSites, dns: CoreDns, cleanup: Cleanup) {
+  private constructor(
+    situation: Situation,
+    sites: FaultSites,
+    dns: CoreDns,
+    cleanup: AsyncDisposableStack,
+  ) {
     this.#situation = situation;
     this.#sites = sites;
     this.#dns = dns;
@@ -40,7 +44,7 @@ export class RealRun implements AsyncDisposable {
 
   /** The first site has the DNS server, and the last is for a restart at a new address. */
   static async prepare(situation: Situation): Promise<RealRun> {
-    const cleanup = new Cleanup();
+    const cleanup = new AsyncDisposableStack();
     const resolvConf = { nameservers: ['10.77.0.1'] };
     const sites = cleanup.use(await FaultSites.create(NODES + 2, 1, { resolvConf }));
     const members = sites.sites.slice(1).map(({ address }) => `A ${address}`);
@@ -58,7 +62,7 @@ export class RealRun implements AsyncDisposable {
       sleep(Math.max(0, startedMs + ms - performance.now()));
     const samples: RunResult['samples'][number][] = [];
     const watch = async (): Promise<void> => {
-      for (let atMs = 0; atMs < duration; ) {
+      for (let atMs = 0; atMs < duration;) {
         await until(atMs + 1000);
         atMs = Math.round((performance.now() - startedMs) / 1000) * 1000;
         samples.push(sampleOf(atMs, await this.#views()));

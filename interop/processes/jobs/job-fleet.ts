@@ -1,5 +1,4 @@
 import { execPath } from 'node:process';
-import { Cleanup } from '../../harness/cleanup.ts';
 import { type FaultSite, FaultSites } from '../../harness/faultnet.ts';
 import { ManagedProcess } from '../../harness/managed-process.ts';
 import { REPOSITORY_DIR } from '../../harness/paths.ts';
@@ -18,12 +17,12 @@ export interface Worker {
 export class JobFleet implements AsyncDisposable {
   readonly sites: FaultSites;
   readonly workers: Worker[] = [];
-  readonly #cleanup: Cleanup;
+  readonly #cleanup: AsyncDisposableStack;
   /** The environment of the workers that start from now on. */
   readonly env: Record<string, string> = {};
   readonly #disturbances: Disturbance[] = [];
 
-  private constructor(sites: FaultSites, cleanup: Cleanup) {
+  private constructor(sites: FaultSites, cleanup: AsyncDisposableStack) {
     this.sites = sites;
     this.#cleanup = cleanup;
   }
@@ -35,7 +34,7 @@ export class JobFleet implements AsyncDisposable {
     readonly redis?: boolean;
   }): Promise<JobFleet> {
     const { machines, seed, redis = false } = options;
-    const cleanup = new Cleanup();
+    const cleanup = new AsyncDisposableStack();
     const sites = cleanup.use(await FaultSites.create(machines + 1, seed));
     const fleet = new JobFleet(sites, cleanup);
     if (!redis) return fleet;

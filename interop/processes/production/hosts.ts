@@ -1,4 +1,3 @@
-import type { Cleanup } from '../../harness/cleanup.ts';
 import { Namespace } from '../../harness/netns.ts';
 
 const DNS_SERVER = '10.78.0.254';
@@ -11,7 +10,7 @@ export interface Host {
 
 /** Hosts on one bridge, each with Docker's default bridge as well. The LAN's own namespace is their name server. */
 export async function createLan(
-  cleanup: Cleanup,
+  cleanup: AsyncDisposableStack,
   count: number,
 ): Promise<{ readonly lan: Namespace; readonly hosts: readonly Host[] }> {
   const lan = cleanup.use(await Namespace.create());

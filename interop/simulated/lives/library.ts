@@ -52,7 +52,7 @@ export async function loadLibrary(
       outfile,
       bundle: true,
       platform: 'node',
-      target: 'node20',
+      target: 'node26',
       conditions: ['@ml/source'],
       plugins: [sharing, shortMemory],
       logLevel: 'error',

@@ -273,7 +273,7 @@ class Life implements Record<Step, () => unknown> {
   /** Lets time pass, with about one call a second. */
   async #work(forMs: number): Promise<void> {
     const { time, random } = this.#world;
-    for (let leftMs = forMs; leftMs > 0; ) {
+    for (let leftMs = forMs; leftMs > 0;) {
       const clients = this.#clients();
       const pauseMs = Math.min(leftMs, pick(random, [2, 250, 1000, 3000]));
       if (clients.length > 0 && (forMs >= 1000 || random.int(4) === 0))

@@ -3,7 +3,6 @@ import { join } from 'node:path';
 
 import type { Random } from '@ml/runtime';
 
-import { Cleanup } from '../../harness/cleanup.ts';
 import { HarnessError } from '../../harness/errors.ts';
 import { FaultSites } from '../../harness/faultnet.ts';
 import { BUILD_DIR } from '../../harness/paths.ts';
@@ -85,13 +84,13 @@ export class ChaosCluster implements AsyncDisposable {
   readonly sites: FaultSites;
   readonly members: readonly ChaosMember[];
   readonly random: Random;
-  readonly #cleanup: Cleanup;
+  readonly #cleanup: AsyncDisposableStack;
 
   private constructor(
     sites: FaultSites,
     members: readonly ChaosMember[],
     random: Random,
-    cleanup: Cleanup,
+    cleanup: AsyncDisposableStack,
   ) {
     this.sites = sites;
     this.members = members;
@@ -101,7 +100,7 @@ export class ChaosCluster implements AsyncDisposable {
 
   /** `perKind` members of each kind. */
   static async start(perKind: number, random: Random): Promise<ChaosCluster> {
-    const cleanup = new Cleanup();
+    const cleanup = new AsyncDisposableStack();
     const members: ChaosMember[] = [];
     try {
       const sites = cleanup.use(await FaultSites.create(2 * perKind, random.int(2 ** 31)));

@@ -4,7 +4,6 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { Random } from '@ml/runtime';
 import { serverMain } from '../../harness/build.ts';
 import { bundleProgram } from '../../harness/bundle-program.ts';
-import { Cleanup } from '../../harness/cleanup.ts';
 import { ControlClient } from '../../harness/control-client.ts';
 import { HarnessError } from '../../harness/errors.ts';
 import { eventually } from '../../harness/eventually.ts';
@@ -41,9 +40,13 @@ interface Site {
 export class RealCluster implements AsyncDisposable {
   readonly #scenario: RealScenario;
   readonly #sites: readonly Site[];
-  readonly #cleanup: Cleanup;
+  readonly #cleanup: AsyncDisposableStack;
 
-  private constructor(scenario: RealScenario, sites: readonly Site[], cleanup: Cleanup) {
+  private constructor(
+    scenario: RealScenario,
+    sites: readonly Site[],
+    cleanup: AsyncDisposableStack,
+  ) {
     this.#scenario = scenario;
     this.#sites = sites;
     this.#cleanup = cleanup;
@@ -56,7 +59,7 @@ export class RealCluster implements AsyncDisposable {
   static async start(scenario: RealScenario): Promise<RealCluster> {
     const program = await nodeProgram();
     const { nodes, latencyMs, jitterMs } = scenario;
-    const cleanup = new Cleanup();
+    const cleanup = new AsyncDisposableStack();
     try {
       const { net, sites: places } = cleanup.use(await FaultSites.create(nodes, 1));
       await net.impair({ latencyMs, jitterMs });

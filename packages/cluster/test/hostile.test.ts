@@ -9,9 +9,9 @@ import { Health } from '../src/liveness/health.ts';
 import { decodeMemberData, encodeMemberData } from '../src/members/member-data.ts';
 import { World } from './support/world.ts';
 
-test('frames come out as they went in, however their bytes are cut', () => {
+test('frames come out as they went in, however their bytes are cut', async () => {
   const frames = fc.array(fc.uint8Array({ maxLength: 300 }), { maxLength: 20 });
-  void fc.assert(
+  await fc.assert(
     fc.property(frames, fc.integer({ min: 1, max: 100 }), (bodies, size) => {
       const bytes = Buffer.concat(bodies.map((body) => bytesFrame(FRAME.packet, body)));
       const reader = new FrameReader();
@@ -25,8 +25,8 @@ test('frames come out as they went in, however their bytes are cut', () => {
   );
 });
 
-test('a value is read as it was written, and damaged ones are refused', () => {
-  void fc.assert(
+test('a value is read as it was written, and damaged ones are refused', async () => {
+  await fc.assert(
     fc.property(fc.jsonValue({ maxDepth: 4 }), fc.nat(), (value, cut) => {
       fc.pre(!JSON.stringify(value).includes('"__proto__":'));
       const bytes = encodeValue(value, new Uint8Array(0));
@@ -47,8 +47,8 @@ test('data with the key __proto__ is refused before it is sent, because receiver
   expect(decodeValue(encodeValue({ text: '__proto__' }, none))).toEqual({ text: '__proto__' });
 });
 
-test('metadata of other software is no reason to fail', () => {
-  void fc.assert(
+test('metadata of other software is no reason to fail', async () => {
+  await fc.assert(
     fc.property(fc.uint8Array({ maxLength: 40 }), fc.boolean(), (bytes, isOurs) => {
       const { meta } = decodeMemberData(isOurs ? Uint8Array.of(0xc1, 1, ...bytes) : bytes);
       expect(typeof meta).toBe('object');
@@ -71,17 +71,17 @@ test('a member survives whatever a connection for messages brings', async () => 
   };
   const greeting = handshakeFrame({ label: '', to: a.cluster.self.id, from });
   const attacks = [
-    ...fc.sample(fc.uint8Array({ maxLength: 200 }), { numRuns: 100, seed: 1 }),
-    ...fc
-      .sample(fc.tuple(fc.integer({ min: 1, max: 9 }), fc.uint8Array({ maxLength: 60 })), {
+    ...(await fc.sample(fc.uint8Array({ maxLength: 200 }), { numRuns: 100, seed: 1 })),
+    ...(
+      await fc.sample(fc.tuple(fc.integer({ min: 1, max: 9 }), fc.uint8Array({ maxLength: 60 })), {
         numRuns: 200,
         seed: 2,
       })
-      .map(([type, body]) => {
-        const frame = bytesFrame(FRAME.packet, body);
-        frame[4] = type;
-        return Buffer.concat([greeting, frame]);
-      }),
+    ).map(([type, body]) => {
+      const frame = bytesFrame(FRAME.packet, body);
+      frame[4] = type;
+      return Buffer.concat([greeting, frame]);
+    }),
     Buffer.concat([greeting, valueFrame(FRAME.answer, [1, 'not asked'])]),
     Buffer.concat([greeting, valueFrame(FRAME.request, [{}, [], null])]),
   ];

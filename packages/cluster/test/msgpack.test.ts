@@ -1,5 +1,5 @@
 import { decode, encode } from '@msgpack/msgpack';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { decodeValue, encodeValue } from '../src/encoding/payload.ts';
 
@@ -33,8 +33,8 @@ function expectSameAsLibrary(value) {
   expect(bytes.length).toBe(theirs(value).length);
 }
 
-test('reads what @msgpack/msgpack writes, and writes what it reads in as many bytes', () => {
-  fc.assert(fc.property(values, expectSameAsLibrary), OPTIONS);
+test('reads what @msgpack/msgpack writes, and writes what it reads in as many bytes', async () => {
+  await fc.assert(fc.property(values, expectSameAsLibrary), OPTIONS);
 });
 
 test('changes its form at the same sizes as the library', () => {
@@ -58,7 +58,7 @@ test('changes its form at the same sizes as the library', () => {
   expect(decodeValue(encode(1.5, { forceFloat32: true }))).toBe(1.5);
 });
 
-test('any string arrives whole, with lone surrogates and a byte order mark', () => {
+test('any string arrives whole, with lone surrogates and a byte order mark', async () => {
   const unit = fc.constantFrom(
     'a',
     'é',
@@ -74,7 +74,7 @@ test('any string arrives whole, with lone surrogates and a byte order mark', () 
     // The library keeps them in short strings only.
     if (each.length <= 50) expect(ours(each)).toEqual(theirs(each));
   };
-  fc.assert(fc.property(fc.string({ unit, maxLength: 300, size: 'max' }), whole), OPTIONS);
+  await fc.assert(fc.property(fc.string({ unit, maxLength: 300, size: 'max' }), whole), OPTIONS);
 });
 
 test('a recent string is not mistaken for one with the same end', () => {

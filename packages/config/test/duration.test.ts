@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { formatDuration, formatShortDuration, parseDuration } from '../src/duration.ts';
 
@@ -70,8 +70,8 @@ describe('formatDuration', () => {
     expect(formatShortDuration(ms)).toBe(short);
   });
 
-  test('writes a string that parseDuration reads as the same duration', () => {
-    fc.assert(
+  test('writes a string that parseDuration reads as the same duration', async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: -(10 ** 15), max: 10 ** 15 }), (ns) => {
         const ms = ns / 1e6;
         const back = parseDuration(formatDuration(ms));
@@ -82,8 +82,8 @@ describe('formatDuration', () => {
     );
   });
 
-  test('parseDuration throws for no text', () => {
-    fc.assert(
+  test('parseDuration throws for no text', async () => {
+    await fc.assert(
       fc.property(fc.stringMatching(/^[-+.0-9a-zµ]{0,30}$/), (text) => {
         const ms = parseDuration(text);
         expect(ms === undefined || Number.isFinite(ms)).toBe(true);

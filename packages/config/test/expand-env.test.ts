@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { expandEnv } from '../src/expand-env.ts';
 
@@ -57,8 +57,8 @@ describe('expandEnv', () => {
     expect(expandEnv(dollars('§{X}'), { X: nested, HOST: 'db' }).text).toBe(nested);
   });
 
-  test('a string without dollar signs stays the same, and deep nesting is a fault', () => {
-    fc.assert(
+  test('a string without dollar signs stays the same, and deep nesting is a fault', async () => {
+    await fc.assert(
       fc.property(fc.string(), (text) => {
         const plain = text.replaceAll('$', '');
         expect(expandEnv(plain, env)).toEqual({ text: plain, faults: [] });

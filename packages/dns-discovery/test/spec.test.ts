@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { DnsSpecError } from '../src/index.ts';
 import { hasDnsPrefix, isDynamic, joinEntries, parseSpec } from '../src/spec.ts';
@@ -42,8 +42,8 @@ describe('an entry', () => {
     expect(() => parseSpec(text)).toThrow(message);
   });
 
-  test('is either read or refused with a DnsSpecError', () => {
-    fc.assert(
+  test('is either read or refused with a DnsSpecError', async () => {
+    await fc.assert(
       fc.property(fc.string(), (text) => {
         try {
           parseSpec(text);

@@ -1,5 +1,5 @@
 import { VirtualRuntime } from '@ml/runtime/virtual';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { SrvRecord } from '../src/index.ts';
 import { orderSrv } from '../src/srv-order.ts';
@@ -13,8 +13,8 @@ const record = fc.record({
   weight: fc.integer({ min: 0, max: 65535 }),
 });
 
-test('records are sorted by priority, and none is lost', () => {
-  fc.assert(
+test('records are sorted by priority, and none is lost', async () => {
+  await fc.assert(
     fc.property(fc.array(record), (records) => {
       const ordered = orderSrv(records, random);
       expect(new Set(ordered)).toEqual(new Set(records));

@@ -109,7 +109,7 @@ export function mergeLaws<T extends Mergeable<T>>(
   ];
 }
 
-function associativity<T>(
+function associativity<T extends Mergeable<T>>(
   merge: (a: T, b: T) => T,
   same: (law: string, left: T, right: T) => void,
 ): MergeLaw<T> {
@@ -119,7 +119,9 @@ function associativity<T>(
   let previous: T | undefined;
   return {
     name,
-    check: (a, b, c = previous ?? b) => {
+    check: (a, b, third) => {
+      // After two generated values, fast-check passes an object of its own.
+      const c = third?.merge === undefined ? (previous ?? b) : third;
       same(name, merge(merge(a, b), c), merge(a, merge(b, c)));
       previous = a;
     },

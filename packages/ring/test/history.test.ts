@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { RingHistory } from '../src/inspection/history.ts';
 import { RingDesc } from '../src/model/desc.ts';
@@ -9,8 +9,8 @@ import { smallRings } from './support/arbitraries.ts';
 const shape = (desc: RingDesc) =>
   desc.instances.map(({ id, state, addr, tokens }) => [id, state, addr, [...tokens]]);
 
-test('a ring can be seen as it was at any moment', () => {
-  fc.assert(
+test('a ring can be seen as it was at any moment', async () => {
+  await fc.assert(
     fc.property(fc.array(smallRings(), { minLength: 1, maxLength: 8 }), (versions) => {
       const history = new RingHistory({ startUnixMs: 0, heartbeatTimeoutMs: 0 });
       let now = RingDesc.empty;

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { RingInspection } from '../src/inspection/inspection.ts';
 import { lookUpKey } from '../src/lookup/lookup.ts';
@@ -54,8 +54,8 @@ function lookUp(view: RingView, key: number): readonly string[] | undefined {
 }
 
 describe('an inspection of a ring', () => {
-  test('counts a key as lost exactly if a lookup for a write refuses it', () => {
-    fc.assert(
+  test('counts a key as lost exactly if a lookup for a write refuses it', async () => {
+    await fc.assert(
       fc.property(rings, options, (desc, how) => {
         const view = RingView.of(desc, how, nowUnixMs);
         const { tokens } = view.topology;
@@ -73,8 +73,8 @@ describe('an inspection of a ring', () => {
     );
   });
 
-  test('tells for each instance and zone how many keys are lost without it', () => {
-    fc.assert(
+  test('tells for each instance and zone how many keys are lost without it', async () => {
+    await fc.assert(
       fc.property(rings, options, (desc, how) => {
         const inspection = RingInspection.of(desc, how, nowUnixMs);
         const health = inspection.keyHealth(nowUnixMs);
@@ -94,8 +94,8 @@ describe('an inspection of a ring', () => {
     );
   });
 
-  test('walks to the replicas that a lookup names, and says why it passes others over', () => {
-    fc.assert(
+  test('walks to the replicas that a lookup names, and says why it passes others over', async () => {
+    await fc.assert(
       fc.property(
         rings,
         options,
@@ -166,7 +166,7 @@ describe('an inspection of a ring', () => {
   });
 });
 
-test('an instance is safe to restart exactly if all its keys can be written without it', () => {
+test('an instance is safe to restart exactly if all its keys can be written without it', async () => {
   const property = fc.property(rings, options, fc.boolean(), (desc, settings, drains) => {
     const inspection = RingInspection.of(desc, settings, nowUnixMs);
     const { instances } = inspection.restartSafety(nowUnixMs, () => false, drains);
@@ -183,10 +183,10 @@ test('an instance is safe to restart exactly if all its keys can be written with
       expect(instances[position], instance.id).toBe(Number(isSafe));
     }
   });
-  fc.assert(property);
+  await fc.assert(property);
 });
 
-test("a tenant's cached shard follows the heartbeats", () => {
+test("a tenant's cached shard follows the heartbeats", async () => {
   const property = fc.property(rings, options, (desc, settings) => {
     const later = RingDesc.of(
       desc.instances.map((one) => one.with({ heartbeatUnixS: nowUnixS + 1 })),
@@ -197,5 +197,5 @@ test("a tenant's cached shard follows the heartbeats", () => {
     const expected = shardOf(first).map(([id]) => [id, nowUnixS + 1]);
     expect(shardOf(first.after(later, nowUnixMs))).toEqual(expected);
   });
-  fc.assert(property);
+  await fc.assert(property);
 });

@@ -20,10 +20,7 @@ export interface ConsoleLog {
 
 /** Where a program wants the log to go: `console`, or a logger of pino, winston, bunyan, consola or NestJS. `false`: nowhere. */
 export type LogOption =
-  | Logger
-  | ConsoleLog
-  | Record<'log' | 'warn' | 'error', (message: string) => void>
-  | false;
+  Logger | ConsoleLog | Record<'log' | 'warn' | 'error', (message: string) => void> | false;
 
 type Level = 'debug' | 'info' | 'warn' | 'error';
 type Winston = Record<Level, (message: string, fields: object) => void>;

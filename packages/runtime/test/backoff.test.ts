@@ -1,12 +1,12 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { Backoff } from '../src/backoff.ts';
 import { seededRandom } from '../src/index.ts';
 import { VirtualRuntime } from '../src/virtual.ts';
 
 describe('Backoff', () => {
-  test('each wait is random, from a range that doubles each time until it reaches the maximum', () => {
-    fc.assert(
+  test('each wait is random, from a range that doubles each time until it reaches the maximum', async () => {
+    await fc.assert(
       fc.property(
         fc.integer({ min: 1, max: 1000 }),
         fc.integer({ min: 1, max: 60_000 }),

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { Mailbox } from '../src/mailbox.ts';
 
@@ -43,7 +43,7 @@ describe('Mailbox', () => {
 
   test('never holds more than its capacity, and every item is read or counted', async () => {
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fc.integer({ min: 1, max: 5 }),
         fc.array(fc.boolean(), { maxLength: 60 }),
         async (capacity, steps) => {

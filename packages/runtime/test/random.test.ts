@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { seededRandom } from '../src/index.ts';
 
@@ -41,8 +41,8 @@ describe('seededRandom', () => {
     expect(z ^ (z >> 31n)).toBe(0xe220a8397b1dcdafn);
   });
 
-  test('gives the numbers of xoshiro256** with a seed from splitmix64', () => {
-    fc.assert(
+  test('gives the numbers of xoshiro256** with a seed from splitmix64', async () => {
+    await fc.assert(
       fc.property(fc.bigInt({ min: 0n, max: MASK }), (seed) => {
         const bytes = seededRandom(seed).bytes(8 * 50);
         const expected = reference(seed);
@@ -66,8 +66,8 @@ describe('seededRandom', () => {
     }
   });
 
-  test('int is below its bound', () => {
-    fc.assert(
+  test('int is below its bound', async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: 1, max: 2 ** 32 }), fc.bigInt(), (bound, seed) => {
         const random = seededRandom(seed);
         for (let i = 0; i < 20; i++) {
@@ -94,8 +94,8 @@ describe('seededRandom', () => {
     expect(chi).toBeLessThan(27.88);
   });
 
-  test('shuffle returns all items and does not change its input', () => {
-    fc.assert(
+  test('shuffle returns all items and does not change its input', async () => {
+    await fc.assert(
       fc.property(
         fc.array(fc.option(fc.integer(), { nil: undefined })),
         fc.bigInt(),

@@ -34,7 +34,7 @@ export async function fuzzConnection(input: Uint8Array, random: Random): Promise
   const member = await started;
   member.transport.connections?.start('/member');
   const peer = await member.connect();
-  for (let at = 0; at < input.length; ) {
+  for (let at = 0; at < input.length;) {
     const length = 1 + random.int(input.length);
     peer.send(...input.subarray(at, at + length));
     at += length;

@@ -66,13 +66,7 @@ export class TlsHandshakeError extends MlError<'ML_TRANSPORT_TLS_HANDSHAKE'> {
  * - `broken`: the connection broke before it could be used.
  */
 export type DialFailure =
-  | 'refused'
-  | 'timeout'
-  | 'unreachable'
-  | 'tls'
-  | 'closed'
-  | 'invalid'
-  | 'broken';
+  'refused' | 'timeout' | 'unreachable' | 'tls' | 'closed' | 'invalid' | 'broken';
 
 /**
  * A stream could not be opened, or a packet not sent. Expected while members join and leave.

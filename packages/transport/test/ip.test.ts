@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import {
   canonicalIp,
@@ -57,8 +57,8 @@ describe('IP text', () => {
     expect(parseIp(text)).toBeUndefined();
   });
 
-  test('can be read again, whatever the address', () => {
-    fc.assert(
+  test('can be read again, whatever the address', async () => {
+    await fc.assert(
       fc.property(fc.oneof(bytesOf(4), bytesOf(16)), (ip) => {
         const text = formatIp(ip);
         const back = text === undefined ? undefined : parseIp(text);
@@ -67,8 +67,8 @@ describe('IP text', () => {
     );
   });
 
-  test('is either refused or read as 4 or 16 bytes', () => {
-    fc.assert(
+  test('is either refused or read as 4 or 16 bytes', async () => {
+    await fc.assert(
       fc.property(fc.string({ unit: fc.constantFrom(...'0123456789abcdef:.%[]') }), (text) => {
         const ip = parseIp(text);
         return ip === undefined || ip.length === 4 || ip.length === 16;

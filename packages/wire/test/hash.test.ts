@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { crc32 as zlibCrc32 } from 'node:zlib';
 import { seededRandom } from '@ml/runtime';
 import { crc32, fnv1a } from '@ml/wire';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { continueCrc32 } from '../src/crc32.ts';
 
@@ -43,8 +43,8 @@ describe.each([
     }
   });
 
-  test('is the same as in node:crypto for any bytes, at any offset of a buffer, and for 1 MB', () => {
-    fc.assert(
+  test('is the same as in node:crypto for any bytes, at any offset of a buffer, and for 1 MB', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 500 }), fc.nat(7), (bytes, offset) => {
         const part = bytes.subarray(Math.min(offset, bytes.length));
         expect(hex(md5(part))).toBe(nodeMd5(part));
@@ -61,8 +61,8 @@ describe('crc32', () => {
     expect(crc32(new Uint8Array())).toBe(0);
   });
 
-  test('is the same as in zlib for any bytes and for 1 MB', () => {
-    fc.assert(
+  test('is the same as in zlib for any bytes and for 1 MB', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 200 }), (bytes) => {
         expect(crc32(bytes)).toBe(zlibCrc32(bytes));
       }),

@@ -1,5 +1,5 @@
 import { snappyDecode, snappyEncode, WireError } from '@ml/wire';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 
 const bytesOf = (text: string): Uint8Array => Uint8Array.from(Buffer.from(text, 'latin1'));
@@ -54,8 +54,8 @@ describe('snappyDecode', () => {
     expect(snappyDecode(block, { maxBytes: 1000 })).toHaveLength(1000);
   });
 
-  it('throws only WireError for any bytes', () => {
-    fc.assert(
+  it('throws only WireError for any bytes', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 300 }), (bytes) => {
         try {
           expect(snappyDecode(bytes, { maxBytes: 4096 }).length).toBeLessThanOrEqual(4096);
@@ -87,13 +87,13 @@ describe('snappyDecode', () => {
 });
 
 describe('snappyEncode', () => {
-  it('writes blocks that snappyDecode decodes to the same bytes', () => {
+  it('writes blocks that snappyDecode decodes to the same bytes', async () => {
     const piece = fc.oneof(
       fc.uint8Array({ maxLength: 100 }),
       fc.tuple(fc.nat(255), fc.nat(3000)).map(([byte, count]) => new Uint8Array(count).fill(byte)),
       fc.constantFrom(bytesOf('token'), bytesOf('ingester-zone-a-0')),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(piece, { maxLength: 40 }), (pieces) => {
         const bytes = Uint8Array.from(Buffer.concat(pieces));
         expect(snappyDecode(snappyEncode(bytes), limit)).toEqual(bytes);

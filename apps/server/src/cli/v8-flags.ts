@@ -2,7 +2,7 @@
 export function keepMemorySmall(): void {
   // By default V8 lets the heap grow to four times the live data before it collects.
   setFlag('--heap-growing-percent=30');
-  // On Node 24, V8's mid-tier compiler holds about 14 MiB. Hot code is still optimised by the top tier.
+  // V8's mid-tier compiler holds about 10 MiB. Hot code is still optimised by the top tier.
   setFlag('--no-maglev');
 }
 
@@ -16,6 +16,6 @@ export function skipOptimisingFetch(): void {
 /** Load modules first: a changed flag invalidates the code cache of Node's own. */
 function setFlag(flag: string): void {
   // A V8 that lacks the flag would print an error.
-  if (Number.parseInt(process.versions.node, 10) > 24 || 'bun' in process.versions) return;
+  if (Number.parseInt(process.versions.node, 10) > 26 || 'bun' in process.versions) return;
   process.getBuiltinModule('node:v8').setFlagsFromString(flag);
 }

@@ -6,7 +6,6 @@ import { redacted, splitCredentials } from '../contract/credentials.ts';
 import { errorText } from '../contract/error-text.ts';
 import { PRODUCTS } from '../products/product.ts';
 import { productIn, unwrap } from '../products/product-file.ts';
-import { fetchWithin } from './node-fetch.ts';
 import { withoutComments } from './token-text.ts';
 
 /** As the limit of a Kubernetes ConfigMap. */
@@ -137,7 +136,7 @@ function bearerOf(path: string): string {
 
 /** @throws {RangeError} for an answer that cannot be used; other errors if there is none */
 async function fetchYaml(url: URL, headers: Record<string, string>): Promise<string> {
-  const answer = await fetchWithin(FETCH_LIMIT_MS, url, { headers });
+  const answer = await fetch(url, { headers, signal: AbortSignal.timeout(FETCH_LIMIT_MS) });
   if (!answer.ok) {
     await answer.body?.cancel();
     const hint = [401, 403].includes(answer.status)

@@ -57,7 +57,7 @@ function connects({ hostname, port }: URL, signal: AbortSignal): Promise<undefin
 
 /** Sends a GET, and discards the body. It does not verify a certificate, which rarely names a pod's IP. */
 function ask(url: URL, signal: AbortSignal): Promise<Answer> {
-  // From Node 22 on, an `import` of node:http would also load undici, which costs 10 MiB.
+  // An `import` of node:http would also load undici, which costs 10 MiB.
   const { get } =
     url.protocol === 'https:'
       ? process.getBuiltinModule('node:https')

@@ -9,13 +9,7 @@ export type ProductName = (typeof PRODUCT_NAMES)[number];
 
 /** What a product's configuration can say about a ring. */
 export type SettingName =
-  | 'prefix'
-  | 'store'
-  | 'period'
-  | 'timeout'
-  | 'factor'
-  | 'zones'
-  | 'excludedZones';
+  'prefix' | 'store' | 'period' | 'timeout' | 'factor' | 'zones' | 'excludedZones';
 
 /** Where a setting is written: its YAML path, and its flag if it has one. */
 export interface Place {

@@ -1,6 +1,5 @@
 import { readinessOf } from '@ml/kv/internal';
 import { formatAddress } from '@ml/transport/internal';
-import { groupBy } from '../contract/group-by.ts';
 import type { Issue } from '../contract/schema/cluster.ts';
 import {
   decodeSettings,
@@ -175,7 +174,7 @@ export function sharedAddresses({ observed, isDown, watch }: ClusterSnapshot): r
   const live = inspection.instances.filter(
     ({ id, addr }, at) => addr !== '' && !isDown(id) && inspection.isFresh(at, unixMs),
   );
-  return [...groupBy(live, ({ addr }) => addr)]
+  return [...Map.groupBy(live, ({ addr }) => addr)]
     .filter(([, instances]) => instances.length > 1)
     .map(([addr, instances]) => {
       const ids = instances.map(({ id }) => id);

@@ -1,5 +1,4 @@
 import type { InstanceDesc } from '@ml/ring';
-import { groupBy } from '../contract/group-by.ts';
 import { httpPorts, type PortOf, ringAddress } from '../watch/http-ports.ts';
 import { type AskReady, readyUrl } from '../watch/ready-probe.ts';
 import type { RingRules } from '../watch/ring-rules.ts';
@@ -8,8 +7,7 @@ import type { ClusterSnapshot } from './snapshot.ts';
 
 /** What an instance's `/ready` says. `text` continues a sentence that begins with its name. */
 export type Readiness =
-  | { readonly type: 'ready' }
-  | { readonly type: 'notReady' | 'unknown'; readonly text: string };
+  { readonly type: 'ready' } | { readonly type: 'notReady' | 'unknown'; readonly text: string };
 
 type Process = Pick<InstanceDesc, 'id' | 'addr'>;
 type Endpoints = Pick<RingRules, 'http' | 'hasHttpAddress'> & { readonly portOf: PortOf };
@@ -31,7 +29,7 @@ export async function askEach(
   instances: readonly Process[],
   askReady: AskReady,
 ): Promise<ReadonlyMap<string, Readiness>> {
-  const byUrl = groupBy(all, (one) => urlOf(one, rules, false) ?? '');
+  const byUrl = Map.groupBy(all, (one) => urlOf(one, rules, false) ?? '');
   const readinessOf = async (instance: Process): Promise<Readiness> => {
     const configured = urlOf(instance, rules, false);
     if (configured === undefined) return { type: 'unknown', text: 'has no known HTTP address' };

@@ -1,4 +1,3 @@
-import { groupBy } from '../contract/group-by.ts';
 import type { ComponentView, PartView } from '../contract/schema/cluster.ts';
 import { identityOf } from '../member/shared-settings.ts';
 import { componentsOfPod } from '../products/components.ts';
@@ -73,7 +72,7 @@ export function probedComponents(rings: readonly ClusterSnapshot[]): readonly Pr
   const isAll = main.watch.knowledge.product.sources.own('all') !== undefined;
   const running = runningRows(main, rings, isAll);
   const all = [...running, ...absentRows(main, rings, running)];
-  return [...groupBy(all, ({ component }) => component)].map(([name, rows]) => {
+  return [...Map.groupBy(all, ({ component }) => component)].map(([name, rows]) => {
     const isReachable = rows.some(({ member }) => member?.probe?.wasReached);
     // After a crash, gossip has the old and the new member of a pod for a while.
     const best = new Map<string, ProbedPod>();

@@ -1,4 +1,3 @@
-import { groupBy } from '../contract/group-by.ts';
 import type {
   Action,
   Cause,
@@ -93,7 +92,9 @@ export function isOnAndOff(product: ProductView | undefined): boolean {
 /** Each reason with its parts: `the ring is empty (distributor)`. Of conflicts of one kind, the first stands for all. */
 export function reasonsOf(parts: readonly PartView[]): string {
   return [
-    ...groupBy(parts, ({ reason = '', check, said }) => (check ? check + said : reason)).values(),
+    ...Map.groupBy(parts, ({ reason = '', check, said }) =>
+      check ? check + said : reason,
+    ).values(),
   ]
     .map((all) => `${all[0]?.reason ?? ''} (${[...new Set(all.map(subjectOf))].join(', ')})`)
     .join('; ');
@@ -186,15 +187,17 @@ export function podWords(
     return { name, ready, expected, troubles: `${named(troubles)}.` };
   });
   // A single binary is a pod of several components.
-  return [...groupBy(all, ({ troubles }) => troubles).values()].flatMap(([first, ...others]) => {
-    if (first === undefined) return [];
-    const { name, ready, expected, troubles } = first;
-    const pods = others.length > 0 ? 'pods' : `${name} pods`;
-    return {
-      count: `${ready} of ${expected} ${pods} ${ready === 1 ? 'is' : 'are'} ready`,
-      troubles,
-    };
-  });
+  return [...Map.groupBy(all, ({ troubles }) => troubles).values()].flatMap(
+    ([first, ...others]) => {
+      if (first === undefined) return [];
+      const { name, ready, expected, troubles } = first;
+      const pods = others.length > 0 ? 'pods' : `${name} pods`;
+      return {
+        count: `${ready} of ${expected} ${pods} ${ready === 1 ? 'is' : 'are'} ready`,
+        troubles,
+      };
+    },
+  );
 }
 
 export const IF_LOST = 'If that is intended, restart this observer.';

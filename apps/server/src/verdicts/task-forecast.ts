@@ -2,7 +2,6 @@ import type { TaskReport } from '@ml/kv/wire';
 import { hashKey } from '@ml/ring';
 import { balance, type RingInspection } from '@ml/ring/internal/page';
 import { InstanceDesc, RingDesc } from '@ml/ring/model';
-import { groupBy } from '../contract/group-by.ts';
 import type { TaskForecast } from '../contract/schema/tasks.ts';
 import { inspect, type RingWatch } from '../watch/ring-watch.ts';
 import { type Change, holdersAfter } from './plan/what-if.ts';
@@ -44,7 +43,7 @@ export function* forecastTasks(
     unixMs,
   };
   const calls: Counts[] = [];
-  for (const ofCall of groupBy(reports, ({ call }) => call).values())
+  for (const ofCall of Map.groupBy(reports, ({ call }) => call).values())
     calls.push(yield* forecastCall(ofCall, rings));
   const total = (field: 'tasks' | 'moved' | 'unserved'): number =>
     calls.reduce((sum, call) => sum + call[field], 0);
@@ -97,7 +96,7 @@ function* forecastCall(reports: readonly TaskReport[], rings: Rings): Generator<
     return { tasks, moved, unserved: Math.max(0, tasks - room), isExact };
   }
   const then = yield* assign(keys, after, isBalanced, unixMs);
-  const served = [...groupBy([...then.values()], (id) => id)].reduce(
+  const served = [...Map.groupBy([...then.values()], (id) => id)].reduce(
     (sum, [id, { length }]) => sum + Math.min(length, limitOf(id)),
     0,
   );

@@ -1,5 +1,4 @@
 import type { TaskReport } from '@ml/kv/wire';
-import { groupBy } from '../contract/group-by.ts';
 import type { TasksView, TaskView } from '../contract/schema/tasks.ts';
 import { compareNames } from './plan/names.ts';
 
@@ -19,7 +18,7 @@ export function summarize(
     readonly hasExpired: boolean;
   }[],
 ): Omit<TasksView, 'at' | 'hasTasks' | 'down'> {
-  const calls = [...groupBy(reports, ({ call }) => call).values()].map(summarizeCall);
+  const calls = [...Map.groupBy(reports, ({ call }) => call).values()].map(summarizeCall);
   const urgency = ({ duplicate, state }: TaskView): number =>
     duplicate ? URGENCY.length : URGENCY.indexOf(state);
   const tasks = calls
@@ -28,7 +27,7 @@ export function summarize(
       (a, b) =>
         urgency(b) - urgency(a) || compareNames(a.key, b.key) || compareNames(a.worker, b.worker),
     );
-  const byWorker = groupBy(tasks, ({ worker }) => worker);
+  const byWorker = Map.groupBy(tasks, ({ worker }) => worker);
   const total = (field: 'duplicateKeys' | 'unassignedKeys'): number =>
     calls.reduce((sum, call) => sum + call[field], 0);
   const hasAllKeys = calls.length > 0 && total('unassignedKeys') === 0;
@@ -80,7 +79,7 @@ function summarizeCall(reports: readonly TaskReport[]): {
   const all = reports.flatMap(({ instance, call, tasks }) =>
     tasks.map((task) => ({ call, worker: instance, ...task })),
   );
-  const byKey = groupBy(all, ({ key }) => key);
+  const byKey = Map.groupBy(all, ({ key }) => key);
   const duplicates = new Set<string>();
   for (const [key, tasks] of byKey)
     if (tasks.filter(({ state }) => !NOT_STARTED.includes(state)).length > 1) duplicates.add(key);
@@ -92,6 +91,6 @@ function summarizeCall(reports: readonly TaskReport[]): {
 }
 
 function statesOf(tasks: readonly TaskView[]): TasksView['states'] {
-  const groups = groupBy(tasks, ({ state }) => state);
+  const groups = Map.groupBy(tasks, ({ state }) => state);
   return Object.fromEntries(Array.from(groups, ([state, { length }]) => [state, length]));
 }

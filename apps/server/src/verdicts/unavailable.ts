@@ -1,5 +1,4 @@
 import type { InstanceDesc } from '@ml/ring';
-import { groupBy } from '../contract/group-by.ts';
 import type { ClusterWatch } from '../watch/cluster-watch.ts';
 import { type Departure, ORDINAL } from '../watch/departures.ts';
 import type { RingWatch } from '../watch/ring-watch.ts';
@@ -120,7 +119,7 @@ export function gapsOf({ knowledge }: ClusterWatch, ring: RingWatch): readonly s
     const [, set, ordinal] = ORDINAL.exec(id) ?? [];
     return set === undefined ? [] : [{ set, ordinal: Number(ordinal) }];
   });
-  return [...groupBy(pods, ({ set }) => set)].flatMap(([set, found]) => {
+  return [...Map.groupBy(pods, ({ set }) => set)].flatMap(([set, found]) => {
     const length = Math.max(...found.map(({ ordinal }) => ordinal));
     // Host names such as ip-10-0-3-117 end in a number too.
     const isDense = length <= 2 * found.length;

@@ -1,6 +1,5 @@
 import { canonicalIp } from '@ml/transport/internal';
 import type { RingKnowledge } from '../config/ring-knowledge.ts';
-import { groupBy } from '../contract/group-by.ts';
 import { componentsOfPod } from '../products/components.ts';
 import { httpOf } from '../products/product.ts';
 import type { RingWatch } from './ring-watch.ts';
@@ -33,7 +32,7 @@ export function httpPorts(knowledge: RingKnowledge, rings: readonly RingWatch[])
     .filter(({ rules }) => rules.hasHttpAddress === true && !hasAdminPort)
     .flatMap(({ stored }) => stored.instances)
     .map(({ id, addr }) => ({ id, ...ringAddress(addr) }));
-  const byHost = groupBy(entries, ({ host = '' }) => host);
+  const byHost = Map.groupBy(entries, ({ host = '' }) => host);
   return (pod, host) => {
     const registered = byHost.get(host) ?? [];
     return (

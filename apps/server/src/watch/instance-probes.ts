@@ -1,5 +1,4 @@
 import type { Clock } from '@ml/runtime';
-import { groupBy } from '../contract/group-by.ts';
 import { withoutSuffix } from '../member/member-name.ts';
 import { isProducts } from '../member/shared-settings.ts';
 import type { HttpEndpoint } from '../products/product.ts';
@@ -53,7 +52,7 @@ export class InstanceProbes {
     if (this.#isAsking) return;
     const ofProduct = members.filter(isProducts);
     const names = new Set(ofProduct.flatMap(({ name }) => [name, withoutSuffix(name)]));
-    const byHost = groupBy(ofProduct, ({ address }) => address.host);
+    const byHost = Map.groupBy(ofProduct, ({ address }) => address.host);
     const unnamed = rings
       .filter(({ rules }) => rules.hasHttpAddress)
       .flatMap(({ stored }) => stored.instances.filter(({ id }) => !names.has(id)));

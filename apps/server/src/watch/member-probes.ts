@@ -1,5 +1,4 @@
 import type { Runtime } from '@ml/runtime';
-import { groupBy } from '../contract/group-by.ts';
 import { withoutSuffix } from '../member/member-name.ts';
 import { isProducts } from '../member/shared-settings.ts';
 import type { HttpEndpoint } from '../products/product.ts';
@@ -104,7 +103,7 @@ export class MemberProbes {
     if (isRound) this.#nextRoundMs = clock.now() + PROBE_MS;
     const all = members.filter(isProducts);
     const live = all.filter(isLive);
-    const byHost = groupBy(live, ({ address }) => address.host);
+    const byHost = Map.groupBy(live, ({ address }) => address.host);
     const before = this.#entries;
     const reached = live.some(isNew) ? reachedPods(before) : undefined;
     const unixMs = clock.unixMs();

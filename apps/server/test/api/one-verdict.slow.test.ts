@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { downIn } from '../../src/contract/down.ts';
 import type { InstanceView } from '../../src/contract/schema/instances.ts';
@@ -31,7 +31,7 @@ test('the console, ring show, the metrics and the gate never contradict each oth
   const architecture = fc.constantFrom(...ARCHITECTURES);
   const events = fc.array(event, { minLength: 2, maxLength: 4 });
   await fc.assert(
-    fc.asyncProperty(architecture, fc.boolean(), events, async (chosen, isZoneAware, history) => {
+    fc.property(architecture, fc.boolean(), events, async (chosen, isZoneAware, history) => {
       await using cluster = await deploy(chosen, { factor: 3, perZone: 1, isZoneAware });
       for (const outcome of await compare(cluster)) seen.add(outcome);
       for (const { run, victim, waitMs } of history) {

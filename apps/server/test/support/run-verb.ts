@@ -13,7 +13,7 @@ export async function run(app: FastifyInstance, line: string | string[], waits =
   const fetch = async (url: string | URL | Request, init: RequestInit = {}) => {
     const answer = await app.inject({
       method: (init.method ?? 'GET') as 'GET',
-      url: new URL(url).href.replace('http://node', ''),
+      url: new Request(url).url.replace('http://node', ''),
       headers: { ...Object.fromEntries(new Headers(init.headers)), host },
       ...(typeof init.body === 'string' && { payload: init.body }),
     });

@@ -1,14 +1,14 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { pointAt, ringGeometry, spotAt, stretchAt } from '../../web/drawings/ring-geometry.ts';
 import { strokesOf } from '../../web/drawings/ring-strokes.ts';
 import { swarm } from '../../web/drawings/swarm.ts';
 import type { Track } from '../../web/model/tracks.ts';
 
-test('the pointer finds the place on a circle that was drawn there', () => {
+test('the pointer finds the place on a circle that was drawn there', async () => {
   const geometry = ringGeometry(360, 3, false);
   const places = fc.double({ min: 0.001, max: 0.999, noNaN: true });
-  fc.assert(
+  await fc.assert(
     fc.property(places, fc.integer({ min: 0, max: 2 }), (place, circle) => {
       const [x, y] = pointAt(geometry, geometry.radii[circle] ?? 0, place);
       const spot = spotAt(geometry, x, y);
@@ -28,10 +28,10 @@ test('a place belongs to the stretch that it lies in, and to none in a gap', () 
   ]);
 });
 
-test('dots do not cover each other', () => {
+test('dots do not cover each other', async () => {
   const radius = 5;
   const places = fc.array(fc.integer({ min: 0, max: 200 }), { maxLength: 40 });
-  fc.assert(
+  await fc.assert(
     fc.property(places, (xs) => {
       const ys = swarm(xs, radius);
       for (const [i, x] of xs.entries()) {

@@ -1,6 +1,6 @@
 import { Tokens } from '@ml/ring/model';
 import { seededRandom } from '@ml/runtime';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { nextName } from '../../src/verdicts/plan/names.ts';
 import {
@@ -28,8 +28,8 @@ const rings = fc
 const rules = { rf: 3, zoneAware: true };
 
 describe('the circles of a ring', () => {
-  test('each hold every key once, and the arcs of a circle as much as its slices', () => {
-    fc.assert(
+  test('each hold every key once, and the arcs of a circle as much as its slices', async () => {
+    await fc.assert(
       fc.property(rings, (holders) => {
         for (const { slices, arcs } of tracksOf(planRing(holders, rules))) {
           expect(slices.reduce((sum, { from, to }) => sum + to - from, 0)).toBeCloseTo(1);
@@ -56,8 +56,8 @@ describe('the circles of a ring', () => {
 });
 
 describe('the keys of a ring', () => {
-  test('all have their replicas while everybody is healthy, and cannot be written without two zones', () => {
-    fc.assert(
+  test('all have their replicas while everybody is healthy, and cannot be written without two zones', async () => {
+    await fc.assert(
       fc.property(rings, (holders) => {
         const plan = planRing(holders, rules);
         expect(coverageOf(plan, everyone)[2]).toBeCloseTo(1);
@@ -72,8 +72,8 @@ describe('the keys of a ring', () => {
 });
 
 describe('what if', () => {
-  test('an instance goes: nobody but its own zone gets more, and what it held is what moves', () => {
-    fc.assert(
+  test('an instance goes: nobody but its own zone gets more, and what it held is what moves', async () => {
+    await fc.assert(
       fc.property(rings, (holders) => {
         const plan = planRing(holders, rules);
         const outcome = outcomeOf(plan, { type: 'remove', id: 'i-0' }, everyone);
@@ -86,8 +86,8 @@ describe('what if', () => {
     );
   });
 
-  test('a zone is lost: nothing moves, and every key has two replicas left', () => {
-    fc.assert(
+  test('a zone is lost: nothing moves, and every key has two replicas left', async () => {
+    await fc.assert(
       fc.property(rings, (holders) => {
         const outcome = outcomeOf(
           planRing(holders, rules),

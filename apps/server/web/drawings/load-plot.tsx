@@ -1,7 +1,6 @@
 import { scaleLinear } from 'd3-scale';
 import type { JSX } from 'preact';
 import { percent } from '../../src/contract/format.ts';
-import { groupBy } from '../../src/contract/group-by.ts';
 import { goTo, instanceLink } from '../address.ts';
 import type { Tone } from '../model/condition.ts';
 import { excessWords, type Load } from '../model/load.ts';
@@ -72,7 +71,7 @@ function Dots({
   const limit = Math.max(0.05, ...loads.map(({ excess }) => Math.abs(excess)));
   const x = scaleLinear([-limit, limit], [left, width - RIGHT]).nice(6);
   const rows = zones.length > 0 ? zones : [''];
-  const byZone = groupBy(loads, ({ zone }) => (zones.length > 0 ? zone : ''));
+  const byZone = Map.groupBy(loads, ({ zone }) => (zones.length > 0 ? zone : ''));
   const swarms = rows.map((zone) => {
     const own = byZone.get(zone) ?? [];
     const offsets = swarm(

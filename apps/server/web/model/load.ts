@@ -1,4 +1,3 @@
-import { groupBy } from '../../src/contract/group-by.ts';
 import type { InstanceView } from '../../src/contract/schema/instances.ts';
 
 /** An instance with its load against an even share. */
@@ -19,7 +18,7 @@ export function loadsOf(
   zoneAware: boolean,
 ): readonly Load[] {
   const holders = instances.filter(({ tokens }) => tokens > 0);
-  const groups = groupBy(holders, ({ zone }) => (zoneAware ? zone : ''));
+  const groups = Map.groupBy(holders, ({ zone }) => (zoneAware ? zone : ''));
   return [...groups.values()].flatMap((group) => {
     const even = group.reduce((sum, { holds }) => sum + holds, 0) / group.length;
     return group.map(({ id, zone, holds }) => ({

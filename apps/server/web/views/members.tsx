@@ -1,7 +1,6 @@
 import type { JSX } from 'preact';
 import { useMemo } from 'preact/hooks';
 import { clock, duration, percent } from '../../src/contract/format.ts';
-import { groupBy } from '../../src/contract/group-by.ts';
 import type { InstanceView } from '../../src/contract/schema/instances.ts';
 import { compareNames } from '../../src/verdicts/plan/names.ts';
 import { address, goTo, instanceLink, linkTo } from '../address.ts';
@@ -40,7 +39,7 @@ export function MembersPage({ snapshot }: ViewProps): JSX.Element {
   const { choices } = address.value;
   const wanted = choices.get('f') ?? 'all';
   const text = (choices.get('q') ?? '').trim().toLowerCase();
-  const zones = groupBy(instances, ({ zone }) => zone);
+  const zones = Map.groupBy(instances, ({ zone }) => zone);
   const names = [...zones.keys()].sort(compareNames);
   const shown = instances.filter(
     (one) =>

@@ -1,7 +1,6 @@
 import type { JSX } from 'preact';
 import { useMemo, useState } from 'preact/hooks';
 import { clock, keyShare } from '../../src/contract/format.ts';
-import { groupBy } from '../../src/contract/group-by.ts';
 import type { ClusterView, ProductView } from '../../src/contract/schema/cluster.ts';
 import type { VerdictsView } from '../../src/contract/schema/history.ts';
 import { zonesOf } from '../../src/verdicts/plan/ring-plan.ts';
@@ -211,7 +210,7 @@ function OtherRingFindings({ cluster }: { readonly cluster: ClusterView }): JSX.
   return (
     <>
       {others !== undefined && <FindingRow tone="warn" title={others} />}
-      {[...groupBy(dead, (one) => one.ring)].map(([name, entries]) => {
+      {[...Map.groupBy(dead, (one) => one.ring)].map(([name, entries]) => {
         const ids = entries.map(({ id }) => id);
         return (
           <FindingRow

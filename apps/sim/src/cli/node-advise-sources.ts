@@ -38,8 +38,6 @@ async function read(flag: string, place: string): Promise<string> {
       `--${flag} takes no user or password: forward the port, or save the configuration to a file`,
     );
   }
-  // On Node 20, fetch() can miss a close that follows the accept at once. The timer of AbortSignal.timeout() would then not
-  // keep the process alive, and it would end with code 13 and no message.
   const limit = new AbortController();
   const late = new RangeError(`no complete answer within ${seconds(ANSWER_LIMIT_MS)}`);
   const timer = setTimeout(() => limit.abort(late), ANSWER_LIMIT_MS);

@@ -1,5 +1,5 @@
 import { loadConfig } from '@ml/config';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { adviceText } from '../../src/studies/advise/advice-text.ts';
 import { choose, type Limits } from '../../src/studies/advise/choose.ts';
@@ -189,8 +189,8 @@ describe('noise', () => {
 describe('what is pasted', () => {
   const settings = fc.tuple(...KNOBS.map(({ ladder }) => fc.constantFrom(...ladder)));
 
-  test('is accepted by ml-server, and means the same as flags and as YAML', () => {
-    fc.assert(
+  test('is accepted by ml-server, and means the same as flags and as YAML', async () => {
+    await fc.assert(
       fc.property(settings, (values) => {
         const fromYaml = loadConfig(simSection, { yaml: yamlOf(values) });
         expect(loadConfig(simSection, { argv: flagsOf(values) })).toEqual(fromYaml);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { paretoFront } from '../../src/studies/advise/pareto.ts';
 
@@ -13,8 +13,8 @@ function beats(a: readonly number[], b: readonly number[]): boolean {
 }
 
 describe('the Pareto front', () => {
-  test('has exactly the items that no other item beats', () => {
-    fc.assert(
+  test('has exactly the items that no other item beats', async () => {
+    await fc.assert(
       fc.property(items, (list) => {
         const front = new Set(paretoFront(list, (item) => item.scores));
         for (const item of list) {
@@ -25,8 +25,8 @@ describe('the Pareto front', () => {
     );
   });
 
-  test('is never empty when there are items, and keeps their order', () => {
-    fc.assert(
+  test('is never empty when there are items, and keeps their order', async () => {
+    await fc.assert(
       fc.property(items, (list) => {
         const front = paretoFront(list, (item) => item.scores);
         expect(front.length > 0).toBe(list.length > 0);

@@ -6,29 +6,11 @@ export const SQLITE_THREAD: string = String.raw`
 const { parentPort, workerData } = process.getBuiltinModule('node:worker_threads');
 const fs = process.getBuiltinModule('node:fs');
 const { dirname } = process.getBuiltinModule('node:path');
-const { createRequire } = process.getBuiltinModule('node:module');
-const { path, schema, importers } = workerData;
+const { path, schema } = workerData;
 const compiled = new Map();
 let database;
 let inode;
 let isChecked = false;
-
-function driver() {
-  const builtIn = process.getBuiltinModule('node:sqlite');
-  if (builtIn !== undefined) return builtIn.DatabaseSync;
-  for (const importer of importers) {
-    const load = createRequire(importer);
-    let manifest;
-    try {
-      manifest = load('better-sqlite3/package.json');
-    } catch {
-      continue;
-    }
-    // Later versions crash a process of Node 20.
-    if (parseInt(manifest.version) === 12) return load('better-sqlite3');
-  }
-  throw new Error('this runtime has no node:sqlite; run "npm install better-sqlite3@12", or use Node 22.13 or newer');
-}
 
 function close() {
   compiled.clear();
@@ -37,12 +19,13 @@ function close() {
 }
 
 function open() {
-  const Database = driver();
+  const sqlite = process.getBuiltinModule('node:sqlite');
+  if (sqlite === undefined) throw new Error('this runtime has no node:sqlite; use Node 26 or newer');
   fs.mkdirSync(dirname(path), { recursive: true });
   // Closing a descriptor of an existing file would drop the locks of this process's other connections.
   if (!fs.existsSync(path)) fs.writeFileSync(path, '', { flag: 'a', mode: 0o600 });
   inode = fs.statSync(path).ino;
-  database = new Database(path);
+  database = new sqlite.DatabaseSync(path);
   // On macOS, only fullfsync reaches the disk.
   database.exec('PRAGMA busy_timeout = 9000; PRAGMA synchronous = FULL; PRAGMA fullfsync = ON');
   if (!isChecked) check();

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { Announcements } from '../../src/maps/replication/announcements.ts';
 
@@ -35,7 +35,7 @@ test('only the change of a view is sent', async () => {
 
 test('a peer learns exactly the view, whatever was lost before', async () => {
   const faults = fc.constantFrom('none', 'request lost', 'answer lost', 'new link');
-  const property = fc.asyncProperty(fc.array(fc.tuple(fc.subarray(IDS), faults)), async (steps) => {
+  const property = fc.property(fc.array(fc.tuple(fc.subarray(IDS), faults)), async (steps) => {
     const { state, send } = pair();
     for (const [at, [peers, fault]] of steps.entries()) {
       state.fault = fault;

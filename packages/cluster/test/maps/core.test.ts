@@ -1,5 +1,5 @@
 import { seededRandom } from '@ml/runtime';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { Batch, decodeBatch } from '../../src/maps/core/batch.ts';
 import { hashOfKey, hashOfVersion, type Item } from '../../src/maps/core/item.ts';
@@ -37,7 +37,7 @@ function contentsOf(table: Table): string[] {
     .sort();
 }
 
-test('items merge to the same table in any order, and the roots differ exactly when the tables do', () => {
+test('items merge to the same table in any order, and the roots differ exactly when the tables do', async () => {
   const property = fc.property(fc.array(anyItem), anyItem, fc.nat(), (items, extra, seed) => {
     const one = tableOf(items);
     const other = tableOf(seededRandom(seed).shuffle([...items, ...items]));
@@ -46,10 +46,10 @@ test('items merge to the same table in any order, and the roots differ exactly w
     const isChanged = other.merge(extra) !== undefined;
     expect(other.tree.root !== one.tree.root).toBe(isChanged);
   });
-  fc.assert(property);
+  await fc.assert(property);
 });
 
-test('a sweep expires exactly what is due, and in the end leaves no trace of it', () => {
+test('a sweep expires exactly what is due, and in the end leaves no trace of it', async () => {
   const property = fc.property(fc.array(anyItem, { size: 'medium' }), fc.nat(40), (items, now) => {
     const table = tableOf(items);
     const values = ['a', 'ab'].flatMap((map) =>
@@ -62,7 +62,7 @@ test('a sweep expires exactly what is due, and in the end leaves no trace of it'
     expect(table.tombstones).toBe(0);
     expect(table.tree.branches()).toEqual(tableOf(alive(1000)).tree.branches());
   });
-  fc.assert(property);
+  await fc.assert(property);
 });
 
 test('the wire format is fixed, because members of different versions compare it', () => {

@@ -87,7 +87,7 @@ test.each([
     '--import=tsx --experimental-loader "/a b/c.mjs" --experimental-sqlite',
     '--experimental-sqlite',
   ],
-  ['--require "/my app/.pnp.cjs" --require="a \\" b"', '--require "/my app/.pnp.cjs"'],
+  ['--require "/my app/.pnp.cjs" --require="a \\" b"', ''],
 ])("SQLite's thread gets no preload of NODE_OPTIONS=%s", (given, kept) => {
   expect(withoutPreloads(given).trim()).toBe(kept);
 });

@@ -80,7 +80,7 @@ class EscrowTrial {
   async #client(number: number): Promise<void> {
     const { cluster } = this;
     try {
-      for (let count = 0; this.#isRunning; ) {
+      for (let count = 0; this.#isRunning;) {
         const key = `key-${number}-${count}`;
         const isReset = this.#life !== 'crashes' && cluster.random.int(3) === 0;
         await this.#hitUntil(key, isReset ? cluster.random.int(2 * LIMIT) : 1.5 * LIMIT);

@@ -48,7 +48,7 @@ export async function dnsServer(
   const tcp = createServer((socket) => {
     let seen = Buffer.alloc(0);
     socket.on('error', () => socket.destroy());
-    socket.on('data', (chunk) => {
+    socket.on('data', (chunk: Buffer) => {
       seen = Buffer.concat([seen, chunk]);
       while (seen.length >= 2 && seen.length >= 2 + seen.readUInt16BE(0)) {
         const end = 2 + seen.readUInt16BE(0);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { type Broadcast, BroadcastQueue } from '../../src/core/broadcast-queue.ts';
 
@@ -164,7 +164,7 @@ class NaiveQueue {
     const tiers = this.#entries.map((entry) => entry.transmits);
     let used = 0;
     const out = new Set<number>();
-    for (let tier = Math.min(...tiers); tier <= Math.max(...tiers); ) {
+    for (let tier = Math.min(...tiers); tier <= Math.max(...tiers);) {
       const free = limit - used - overhead;
       if (free <= 0) break;
       const next = this.#entries.find(
@@ -199,7 +199,7 @@ class NaiveQueue {
   }
 }
 
-test('the queue returns the same messages as a simple sorted list', () => {
+test('the queue returns the same messages as a simple sorted list', async () => {
   const step = fc.oneof(
     fc.record({
       type: fc.constant('queue' as const),
@@ -213,7 +213,7 @@ test('the queue returns the same messages as a simple sorted list', () => {
     }),
     fc.record({ type: fc.constant('prune' as const), max: fc.nat({ max: 10 }) }),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 60 }), (steps) => {
       const queue = queueOf(1);
       const model = new NaiveQueue(4);

@@ -112,7 +112,7 @@ export class Harness {
   /** Lets time pass, and runs each timer of the core at its time. */
   advance(ms: number): void {
     const end = this.now + ms;
-    for (let at = this.core.nextTimeout(); at !== undefined && at <= end; ) {
+    for (let at = this.core.nextTimeout(); at !== undefined && at <= end;) {
       this.now = Math.max(this.now, at);
       this.core.handleTimeout(this.now);
       this.#drain();

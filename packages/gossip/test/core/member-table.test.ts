@@ -1,5 +1,5 @@
 import { seededRandom } from '@ml/runtime';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { identityOf, MemberPool } from '../../src/core/identity.ts';
 import { type MemberEntry, MemberTable } from '../../src/core/member-table.ts';
@@ -74,9 +74,9 @@ describe('the table of members', () => {
 });
 
 describe('a random sample', () => {
-  test('has the wanted number of different members if there are enough', () => {
+  test('has the wanted number of different members if there are enough', async () => {
     const sizes = fc.tuple(fc.nat({ max: 40 }), fc.nat({ max: 6 }), fc.nat());
-    fc.assert(
+    await fc.assert(
       fc.property(sizes, fc.func(fc.boolean()), ([n, k, seed], acceptsName) => {
         const { table, entries } = filled(n, seed);
         const accept = ({ identity }: MemberEntry): boolean => acceptsName(identity.name);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { Delegates } from '../../src/delegate.ts';
 import type { MemberEvent } from '../../src/events.ts';
@@ -342,7 +342,7 @@ describe('an accusation of this member', () => {
     expect(harness.count('refutations')).toBe(6);
   });
 
-  test('never makes our incarnation lower', () => {
+  test('never makes our incarnation lower', async () => {
     const messages = fc.array(
       fc.record({
         type: fc.constantFrom('suspect' as const, 'dead' as const, 'alive' as const),
@@ -355,7 +355,7 @@ describe('an accusation of this member', () => {
       }),
       { maxLength: 40 },
     );
-    fc.assert(
+    await fc.assert(
       fc.property(messages, (given) => {
         const harness = new Harness();
         let before = 1;

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { judge, type Known, type Verdict } from '../../src/core/precedence.ts';
 
@@ -81,8 +81,8 @@ const oneAccusation = fc
     return fc.tuple(fc.constant(claims), fc.shuffledSubarray(claims, all));
   });
 
-test('alive messages and one accusation, all with different incarnations, have the same result in any order', () => {
-  fc.assert(
+test('alive messages and one accusation, all with different incarnations, have the same result in any order', async () => {
+  await fc.assert(
     fc.property(oneAccusation, ([one, other]) => {
       const [top] = [...one].sort((a, b) => b.incarnation - a.incarnation);
       const end = { state: top?.type, incarnation: top?.incarnation };
@@ -92,7 +92,7 @@ test('alive messages and one accusation, all with different incarnations, have t
   );
 });
 
-test('an alive message with the highest incarnation wins in any order', () => {
+test('an alive message with the highest incarnation wins in any order', async () => {
   const accusations = fc.array(
     fc.record({
       type: fc.constantFrom('suspect' as const, 'dead' as const, 'alive' as const),
@@ -100,7 +100,7 @@ test('an alive message with the highest incarnation wins in any order', () => {
     }),
     { maxLength: 8 },
   );
-  fc.assert(
+  await fc.assert(
     fc.property(accusations, fc.nat(), (claims, place) => {
       const refutation = { type: 'alive', incarnation: 51 } as const;
       const at = place % (claims.length + 1);

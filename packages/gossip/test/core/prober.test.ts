@@ -299,7 +299,7 @@ describe('with an interval for neighbours', () => {
   /** Whom a member probes in `ms`. All answer at once. */
   const probed = (harness: Harness, ms: number): readonly string[] => {
     const names: string[] = [];
-    for (const end = harness.now + ms; harness.now < end; ) {
+    for (const end = harness.now + ms; harness.now < end;) {
       harness.advance(50);
       const packets = harness.sent();
       names.push(...pings(packets));

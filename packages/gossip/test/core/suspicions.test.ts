@@ -45,7 +45,7 @@ function amongFive(config = {}): Harness {
 
 /** Lets time pass, and answers all pings. */
 function advanceAnswering(harness: Harness, ms: number): void {
-  for (const end = harness.now + ms; harness.now < end; ) {
+  for (const end = harness.now + ms; harness.now < end;) {
     harness.advance(10);
     for (const { messages } of harness.sent()) {
       for (const message of messages) {

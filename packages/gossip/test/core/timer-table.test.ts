@@ -1,10 +1,10 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { TimerTable } from '../../src/core/timer-table.ts';
 
-test('timers run in the order of their deadlines, equal ones in the order in which they were set', () => {
+test('timers run in the order of their deadlines, equal ones in the order in which they were set', async () => {
   const order = fc.array(fc.integer({ min: 0, max: 20 }), { maxLength: 60 });
-  fc.assert(
+  await fc.assert(
     fc.property(order, (deadlines) => {
       const table = new TimerTable();
       const ran: [number, number][] = [];
@@ -21,9 +21,9 @@ test('timers run in the order of their deadlines, equal ones in the order in whi
   );
 });
 
-test('cancelled timers never run, and the earliest of the others is next', () => {
+test('cancelled timers never run, and the earliest of the others is next', async () => {
   const rows = fc.array(fc.tuple(fc.integer({ min: 0, max: 50 }), fc.boolean()), { maxLength: 60 });
-  fc.assert(
+  await fc.assert(
     fc.property(rows, (given) => {
       const table = new TimerTable();
       const ran: number[] = [];

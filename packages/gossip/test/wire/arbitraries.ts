@@ -1,5 +1,5 @@
 import type { PacketMessage, PushPullRecord } from '@ml/gossip/wire';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 const uint32 = fc.oneof(fc.nat(200), fc.nat(70_000), fc.integer({ min: 0, max: 0xffffffff }));
 const port = fc.integer({ min: 0, max: 65_535 });

@@ -1,6 +1,6 @@
 import { decodeMessage, encodeMessage, MESSAGE_CODE } from '@ml/gossip/wire';
 import { WireError } from '@ml/wire';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { fromHex, inputOf, toHex, vector, vectors } from '../vectors/load.ts';
 import { packetMessage } from './arbitraries.ts';
@@ -146,8 +146,8 @@ describe('decodeMessage', () => {
     });
   });
 
-  it('returns the message that was encoded', () => {
-    fc.assert(
+  it('returns the message that was encoded', async () => {
+    await fc.assert(
       fc.property(packetMessage, (message) => {
         expect(decodeMessage(encodeMessage(message))).toEqual(message);
       }),

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { wireSeeds as seeds } from '../../fuzz/seeds.ts';
 import { fuzzMessage } from '../../fuzz/wire-message.ts';
@@ -28,12 +28,12 @@ describe.each([
   ['decodePacket', fuzzPacket],
   ['StreamDecoder', fuzzStream],
 ])('%s', (_, target) => {
-  it('handles any bytes', () => {
-    fc.assert(fc.property(fc.uint8Array({ maxLength: 400 }), target), { numRuns: 1500 });
+  it('handles any bytes', async () => {
+    await fc.assert(fc.property(fc.uint8Array({ maxLength: 400 }), target), { numRuns: 1500 });
   });
 
-  it('handles damaged messages', () => {
-    fc.assert(fc.property(mutated, target), { numRuns: 3000 });
+  it('handles damaged messages', async () => {
+    await fc.assert(fc.property(mutated, target), { numRuns: 3000 });
   });
 
   it('handles every test vector with any one byte inverted', () => {

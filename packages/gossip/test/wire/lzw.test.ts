@@ -1,6 +1,6 @@
 import { WireError } from '@ml/wire';
 import { lzwDecode, lzwEncode } from '@ml/wire/internal';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { fromHex, inputOf, toHex, vectors } from '../vectors/load.ts';
 import { noise } from './noise.ts';
@@ -27,8 +27,8 @@ describe('lzwEncode', () => {
     },
   );
 
-  it('returns nothing only if the output is longer than the limit', () => {
-    fc.assert(
+  it('returns nothing only if the output is longer than the limit', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 400 }), (bytes) => {
         const full = lzwEncode(bytes);
         expect(lzwEncode(bytes, full.length)).toEqual(full);
@@ -47,13 +47,13 @@ describe('lzwEncode', () => {
 });
 
 describe('lzwDecode', () => {
-  it('returns the bytes that were compressed', () => {
+  it('returns the bytes that were compressed', async () => {
     const piece = fc.oneof(
       fc.uint8Array({ maxLength: 200 }),
       fc.tuple(fc.nat(255), fc.nat(20_000)).map(([byte, n]) => new Uint8Array(n).fill(byte)),
       fc.nat(1000).map((seed) => noise(3000, seed)),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(piece, { maxLength: 12 }), (pieces) => {
         const bytes = Uint8Array.from(Buffer.concat(pieces));
         expect(Buffer.compare(lzwDecode(lzwEncode(bytes), limit), bytes)).toBe(0);
@@ -109,8 +109,8 @@ describe('lzwDecode', () => {
     expect(lzwDecode(bomb, 1 << 22)).toHaveLength(1 << 22);
   });
 
-  it('throws only WireError and stays within the limit for any bytes', () => {
-    fc.assert(
+  it('throws only WireError and stays within the limit for any bytes', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 200 }), (bytes) => {
         try {
           expect(lzwDecode(bytes, 1000).length).toBeLessThanOrEqual(1000);

@@ -12,7 +12,7 @@ import {
   USER_PART_OVERHEAD,
 } from '@ml/gossip/wire';
 import { crc32, snappyEncode } from '@ml/wire';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { fromHex, inputOf, toHex, vector, vectors } from '../vectors/load.ts';
 import { packetMessage } from './arbitraries.ts';
@@ -170,13 +170,13 @@ describe('buildPackets', () => {
     expect(labelOverhead('x'.repeat(255))).toBe(257);
   });
 
-  it('writes packets that decodePacket can read, with any options', () => {
+  it('writes packets that decodePacket can read, with any options', async () => {
     const layers = fc.record({
       label: fc.constantFrom('', 'prod', 'ä'.repeat(127)),
       compress: fc.boolean(),
       crc: fc.boolean(),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(packetMessage, { maxLength: 300 }), layers, (messages, options) => {
         const packets = buildPackets(messages.map(encodeMessage), options);
         const back = packets.map((packet) =>

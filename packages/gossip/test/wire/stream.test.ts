@@ -9,7 +9,7 @@ import {
   type StreamProgress,
 } from '@ml/gossip/wire';
 import { lzwEncode } from '@ml/wire/internal';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { fromHex, inputOf, toHex, type Vector, vector, vectors } from '../vectors/load.ts';
 import { ping, record } from './arbitraries.ts';
@@ -372,7 +372,7 @@ describe('StreamDecoder', () => {
     expect(outcome(feed(bytes, 1))).toBe('ping');
   });
 
-  it('returns the message that was encoded, in pieces of any size', () => {
+  it('returns the message that was encoded, in pieces of any size', async () => {
     const message: fc.Arbitrary<StreamMessage> = fc.oneof(
       ping,
       fc.record({
@@ -386,7 +386,7 @@ describe('StreamDecoder', () => {
         payload: fc.uint8Array({ maxLength: 1000 }),
       }),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(
         message,
         fc.boolean(),

@@ -119,6 +119,5 @@ function wireTypeOf(raw: Uint8Array): number {
 }
 
 function* split(bytes: Uint8Array): Generator<[number: number, raw: Uint8Array]> {
-  for (const reader = new ProtobufReader(bytes); reader.next(); )
-    yield [reader.field, reader.raw()];
+  for (const reader = new ProtobufReader(bytes); reader.next();) yield [reader.field, reader.raw()];
 }

@@ -25,8 +25,7 @@ export interface JoinObstacle {
 
 /** Whether the member has joined its cluster, and if not, what it is waiting for. */
 export type JoinReadiness =
-  | { readonly type: 'ready' }
-  | ({ readonly type: 'waiting' } & JoinObstacle);
+  { readonly type: 'ready' } | ({ readonly type: 'waiting' } & JoinObstacle);
 
 /** The stage for each `cause` of a join state. */
 export const STAGES = {

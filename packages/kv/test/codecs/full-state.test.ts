@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { joinPairs, splitPairs } from '../../src/codecs/full-state.ts';
 import { decodeKeyValuePair } from '../../src/codecs/key-value-pair.ts';
@@ -23,8 +23,8 @@ describe('a full state', () => {
     },
   );
 
-  test('of any pairs is split into the same pairs', () => {
-    fc.assert(
+  test('of any pairs is split into the same pairs', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.uint8Array()), (list) => {
         expect(splitPairs(joinPairs(list))).toEqual({ pairs: list, problem: undefined });
       }),

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { z } from 'zod';
 import { CodecError, jsonLww, LwwMap } from '../../src/index.ts';
@@ -35,13 +35,13 @@ describe('a last-writer-wins map', () => {
     expect(deleted.merge(visible.set('a', 2, NOW), AT).value.get('a')).toBe(2);
   });
 
-  test('is the same after encoding and decoding', () => {
+  test('is the same after encoding and decoding', async () => {
     const item = fc.oneof(
       fc.record({ type: fc.constant('value' as const), value: fc.nat(), updatedUnixMs: fc.nat() }),
       fc.record({ type: fc.constant('tombstone' as const), updatedUnixMs: fc.nat() }),
     );
     const name = fc.oneof(fc.string(), fc.constant('__proto__'));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(fc.tuple(name, item)), (entries) => {
         const map = new LwwMap(new Map(entries));
         expect(new Map(codec.decode(codec.encode(map)).items)).toEqual(new Map(map.items));

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { WireError } from '@ml/wire';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import protobuf from 'protobufjs';
 import { describe, expect, test } from 'vitest';
 import {
@@ -60,16 +60,16 @@ describe('a key-value pair', () => {
     expect(toHex(encodeKeyValuePair(expected))).toBe(toHex(vector(name)));
   });
 
-  test('is the same after encoding and decoding', () => {
-    fc.assert(
+  test('is the same after encoding and decoding', async () => {
+    await fc.assert(
       fc.property(anyPair, (original) => {
         expect(decodeKeyValuePair(encodeKeyValuePair(original))).toEqual(original);
       }),
     );
   });
 
-  test('has the same bytes as in a general protobuf library', () => {
-    fc.assert(
+  test('has the same bytes as in a general protobuf library', async () => {
+    await fc.assert(
       fc.property(anyPair, (original) => {
         const message = {
           ...(original.key === '' ? {} : { key: original.key }),
@@ -124,8 +124,8 @@ describe('a key-value pair', () => {
     expect(() => decodeKeyValuePair(fromHex(hex))).toThrow(WireError);
   });
 
-  test('any bytes are either decoded or refused with a WireError', () => {
-    fc.assert(
+  test('any bytes are either decoded or refused with a WireError', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 200 }), (bytes) => {
         try {
           decodeKeyValuePair(bytes);

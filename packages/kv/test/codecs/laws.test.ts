@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { CounterShares } from '../../src/codecs/counter.ts';
 import { type LwwItem, LwwMap } from '../../src/index.ts';
@@ -15,8 +15,8 @@ function sorted(value: object): string {
 }
 
 function checkAll<T>(laws: readonly MergeLaw<T>[], value: fc.Arbitrary<T>): void {
-  test.each(laws)('$name', ({ check }) => {
-    fc.assert(fc.property(value, value, value, check), { numRuns: 500 });
+  test.each(laws)('$name', async ({ check }) => {
+    await fc.assert(fc.property(value, value, value, check), { numRuns: 500 });
   });
 }
 
@@ -73,25 +73,32 @@ describe('UsageStatsSeed follows the merge rules', () => {
 });
 
 describe('the merge rules', () => {
-  test.each([2, 3])('reject a merge that is only not associative, given %i values', (count) => {
-    // Rock, paper, scissors.
-    const handOf = (sign: number) => ({
-      sign,
-      merge(other) {
-        const loses = other.sign === (sign + 1) % 3;
-        return loses ? { value: other, change: other } : { value: this, change: undefined };
-      },
-      mergeContent: () => ['hand'],
-      removeTombstones() {
-        return { value: this, total: 0, removed: 0 };
-      },
-    });
-    const hands = Array.from({ length: count }, () => fc.nat(2).map(handOf));
-    const broken = mergeLaws({ show: ({ sign }) => String(sign) }).filter(
-      ({ check }) => fc.check(fc.property(...hands, check), { seed: 1 }).failed,
-    );
-    expect(broken).toMatchObject([{ name: expect.stringContaining('associative') }]);
-  });
+  test.each([2, 3])(
+    'reject a merge that is only not associative, given %i values',
+    async (count) => {
+      // Rock, paper, scissors.
+      const handOf = (sign: number) => ({
+        sign,
+        merge(other) {
+          const loses = other.sign === (sign + 1) % 3;
+          return loses ? { value: other, change: other } : { value: this, change: undefined };
+        },
+        mergeContent: () => ['hand'],
+        removeTombstones() {
+          return { value: this, total: 0, removed: 0 };
+        },
+      });
+      const hands = Array.from({ length: count }, () => fc.nat(2).map(handOf));
+      const broken = [];
+      for (const law of mergeLaws({ show: ({ sign }) => String(sign) })) {
+        await fc.assert(fc.property(...hands, law.check), { seed: 1 }).catch(({ cause }) => {
+          expect(cause).toBeInstanceOf(LawBroken);
+          broken.push(law);
+        });
+      }
+      expect(broken).toMatchObject([{ name: expect.stringContaining('associative') }]);
+    },
+  );
 
   test('reject a type that does not merge', () => {
     class Stubborn {

@@ -16,7 +16,7 @@ function start(count, limits, codec = mapCodec) {
 
 /** Adds 1 to new counters until the store refuses, and returns their keys. */
 async function fill({ kv }, prefix = '') {
-  for (const keys = []; ; ) {
+  for (const keys = []; ;) {
     const key = `${prefix}${keys.length}`;
     const error = await kv
       .counter(key)

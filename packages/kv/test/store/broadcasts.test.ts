@@ -1,5 +1,5 @@
 import { BroadcastQueue } from '@ml/gossip';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { Broadcasts, type Message } from '../../src/store/broadcasts.ts';
 import { utf8 } from '../support/bytes.ts';
@@ -142,7 +142,7 @@ describe('a new change', () => {
   });
 });
 
-test('the indexed queue sends the same packets as a linear scan', () => {
+test('the indexed queue sends the same packets as a linear scan', async () => {
   const step = fc.record({
     key: fc.constantFrom('x', 'y'),
     version: fc.nat(3),
@@ -166,5 +166,5 @@ test('the indexed queue sends the same packets as a linear scan', () => {
       expect(queues.take(OVERHEAD, packetBytes)).toEqual(model.take(OVERHEAD, packetBytes));
     }
   });
-  fc.assert(property);
+  await fc.assert(property);
 });

@@ -25,7 +25,7 @@ export interface MovedRange {
  */
 export function* movedRanges(old: RangeOwners, next: RangeOwners): Generator<MovedRange> {
   let open: MovedRange | undefined;
-  for (let i = 0, j = 0, first = 0; first < TOKEN_SPACE; ) {
+  for (let i = 0, j = 0, first = 0; first < TOKEN_SPACE;) {
     const end = Math.min(old.tokens[i] ?? TOKEN_SPACE, next.tokens[j] ?? TOKEN_SPACE);
     // Skips an empty range: a token of 0 has no keys below it.
     if (end > first) {

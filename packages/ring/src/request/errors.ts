@@ -82,11 +82,7 @@ export class ReplicaStatusError extends MlError<'ML_RING_REPLICA_STATUS'> {
  * - `released`: the caller no longer needs the call
  */
 export type CallCancelReason =
-  | 'quorum-reached'
-  | 'quorum-failed'
-  | 'zone-failed'
-  | 'other-set-failed'
-  | 'released';
+  'quorum-reached' | 'quorum-failed' | 'zone-failed' | 'other-set-failed' | 'released';
 
 const CANCEL_TEXTS: Readonly<Record<CallCancelReason, string>> = {
   'quorum-reached': 'the quorum is reached, this answer is not needed',

@@ -1,5 +1,5 @@
 import { recordingLogger } from '@ml/runtime';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { type AutoForgetOptions, createAutoForget } from '../../src/lifecycle/auto-forget.ts';
 import { InstanceDesc, RingDesc } from '../../src/model/index.ts';
@@ -113,7 +113,7 @@ describe('holding back', () => {
   const named = (prefix: string, count: number, unixS: number) =>
     Object.fromEntries(Array.from({ length: count }, (_, i) => [`${prefix}${i}`, unixS]));
 
-  test('ends after ten more timeouts, however many crashed and however few are left', () => {
+  test('ends after ten more timeouts, however many crashed and however few are left', async () => {
     const counts = [fc.integer({ min: 1, max: 30 }), fc.nat(6)] as const;
     const forgetsTheDead = (dead: number, alive: number) => {
       const { look } = forget({ replicationFactor: 3 });
@@ -125,7 +125,7 @@ describe('holding back', () => {
         if (s === 1320) expect(left).toEqual([...Object.keys(named('alive', alive, 0)), 'me']);
       }
     };
-    fc.assert(fc.property(...counts, forgetsTheDead), { numRuns: 30 });
+    await fc.assert(fc.property(...counts, forgetsTheDead), { numRuns: 30 });
   });
 
   test('lasts its whole time for a newcomer to which the heartbeats look old', () => {

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { lookUpKey } from '../../src/lookup/lookup.ts';
 import {
@@ -185,9 +185,9 @@ const questions: fc.Arbitrary<Question> = fc.record({
 });
 
 describe('a lookup', () => {
-  test('answers as the rules told plainly, whatever the ring', () => {
+  test('answers as the rules told plainly, whatever the ring', async () => {
     let answered = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(questions, (question) => {
         const expected = model(question);
         if (expected !== 'none') answered += 1;

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { Write } from '../../src/lookup/operation.ts';
 import { placementOf } from '../../src/lookup/placement.ts';
@@ -33,8 +33,8 @@ const options = fc.record({
 });
 
 describe('the placement of a ring', () => {
-  test('gives each key the instances that a lookup for writing meets, also while some leave', () => {
-    fc.assert(
+  test('gives each key the instances that a lookup for writing meets, also while some leave', async () => {
+    await fc.assert(
       fc.property(rings, options, fc.array(token), (ring, config, keys) => {
         const { tokens, starts, replicas } = placementOf(ring, config);
         const view = RingView.of(ring, { ...config, excludedZones: [], heartbeatTimeoutMs: 0 });

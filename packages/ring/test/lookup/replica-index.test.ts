@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { ReplicaIndex } from '../../src/lookup/replica-index.ts';
 import { topologyOf } from '../../src/lookup/topology.ts';
@@ -35,8 +35,8 @@ const options = fc.record({
 });
 
 describe('the index of replicas', () => {
-  test('gives every key the replicas that a walk meets while none adds another', () => {
-    fc.assert(
+  test('gives every key the replicas that a walk meets while none adds another', async () => {
+    await fc.assert(
       fc.property(rings, options, fc.array(token), (ring, config, keys) => {
         const view = RingView.of(ring, config);
         const noneExtends = new Uint8Array(view.instances.length);
@@ -52,9 +52,9 @@ describe('the index of replicas', () => {
     );
   });
 
-  test('finds the token above a key where many tokens share a prefix', () => {
+  test('finds the token above a key where many tokens share a prefix', async () => {
     const tokens = fc.uniqueArray(fc.integer({ min: 0, max: 300 }), { minLength: 1 });
-    fc.assert(
+    await fc.assert(
       fc.property(tokens, fc.array(fc.integer({ min: 0, max: 301 })), (list, keys) => {
         // Each token belongs to an instance of its own.
         const one = (own: number): InstanceDesc =>

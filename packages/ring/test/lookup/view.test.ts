@@ -1,5 +1,5 @@
 import { VirtualRuntime } from '@ml/runtime/virtual';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { Operation, Read, Reporting, Write, WriteNoExtend } from '../../src/lookup/operation.ts';
 import { RingView } from '../../src/lookup/view.ts';
@@ -108,8 +108,8 @@ describe('a view that follows a ring', () => {
 
   test.each([[[]], [['closed']]])(
     'without the zones %j answers as one that is made anew',
-    (zones) => {
-      fc.assert(
+    async (zones) => {
+      await fc.assert(
         fc.property(steps, (list) => {
           const followed = { ...options, excludedZones: zones };
           let nowUnixMs = startUnixS * 1000;

@@ -1,5 +1,5 @@
 import { mergeLaws } from '@ml/kv/laws';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { ringCodec } from '../../src/model/codec.ts';
 import { RingDesc } from '../../src/model/desc.ts';
@@ -55,8 +55,8 @@ describe('laws', () => {
     nowUnixMs: 5000,
   });
 
-  test.each(laws)('$name', (law) => {
-    fc.assert(
+  test.each(laws)('$name', async (law) => {
+    await fc.assert(
       fc.property(
         smallRings({ sharedTokens: false }),
         smallRings({ sharedTokens: false }),
@@ -65,17 +65,17 @@ describe('laws', () => {
     );
   });
 
-  test('grouping does not matter while no token is shared', () => {
+  test('grouping does not matter while no token is shared', async () => {
     const ring = smallRings({ sharedTokens: false }).map(consistent);
-    fc.assert(
+    await fc.assert(
       fc.property(ring, ring, ring, (a, b, c) => {
         expect(plain(merge(merge(a, b), c))).toEqual(plain(merge(a, merge(b, c))));
       }),
     );
   });
 
-  test('a change holds no token twice', () => {
-    fc.assert(
+  test('a change holds no token twice', async () => {
+    await fc.assert(
       fc.property(smallRings(), smallRings(), (a, b) => {
         const { change } = a.merge(b, options);
         const tokens = change?.instances.flatMap((instance) => Array.from(instance.tokens)) ?? [];
@@ -126,8 +126,8 @@ describe('sharing', () => {
     expect(two?.get('i-7')?.heartbeatUnixS).toBe(9);
   });
 
-  test('an index derived from the one before equals one built anew', () => {
-    fc.assert(
+  test('an index derived from the one before equals one built anew', async () => {
+    await fc.assert(
       fc.property(smallRings(), fc.array(smallRings(), { maxLength: 5 }), (first, more) => {
         let ring = first;
         for (const next of more) {
@@ -139,8 +139,8 @@ describe('sharing', () => {
     );
   });
 
-  test('merges agree whether or not somebody looked at the index between them', () => {
-    fc.assert(
+  test('merges agree whether or not somebody looked at the index between them', async () => {
+    await fc.assert(
       fc.property(
         smallRings(),
         fc.array(fc.tuple(smallRings(), fc.boolean()), { maxLength: 12 }),
@@ -178,12 +178,12 @@ describe('sharing', () => {
     },
   );
 
-  test('setting, deleting and filtering agree with a plain map', () => {
+  test('setting, deleting and filtering agree with a plain map', async () => {
     const step = fc.record({
       id: fc.constantFrom('a', 'b', 'c', 'é', '\uff61', '😀'),
       tokens: fc.option(fc.array(fc.nat(5), { maxLength: 3 }), { nil: undefined }),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step), (steps) => {
         const model = new Map<string, InstanceDesc>();
         let ring = RingDesc.empty;

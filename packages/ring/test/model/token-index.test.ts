@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import {
   buildTokenIndex,
@@ -22,8 +22,8 @@ function sortedPairs(tokensOf: readonly Tokens[]): readonly (readonly [number, n
 }
 
 describe('a token index', () => {
-  test.each([32, 24, 16, 9, 3])('has all tokens of %i bits in order', (bits) => {
-    fc.assert(
+  test.each([32, 24, 16, 9, 3])('has all tokens of %i bits in order', async (bits) => {
+    await fc.assert(
       fc.property(owners(bits), (tokensOf) => {
         const index = buildTokenIndex(tokensOf);
         const pairs = Array.from(index.tokens, (token, i) => [token, index.owners[i]]);
@@ -34,14 +34,14 @@ describe('a token index', () => {
     );
   });
 
-  test('is the same whether it was changed or built anew', () => {
+  test('is the same whether it was changed or built anew', async () => {
     const tokens = fc.array(fc.integer({ min: 0, max: 25 }), { maxLength: 6 }).map(Tokens.of);
     const owner = fc.record({
       before: fc.option(tokens, { nil: undefined }),
       after: fc.option(tokens, { nil: undefined }),
       changes: fc.boolean(),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(owner, { maxLength: 8 }), (list) => {
         const before: Tokens[] = [];
         const after: Tokens[] = [];

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { Tokens } from '../../src/model/tokens.ts';
 
@@ -13,8 +13,8 @@ describe('tokens', () => {
     expect(() => Tokens.of([value])).toThrow(TypeError);
   });
 
-  test('agree with a set', () => {
-    fc.assert(
+  test('agree with a set', async () => {
+    await fc.assert(
       fc.property(tokens, tokens, (some, more) => {
         const set = Tokens.of(some);
         expect(Array.from(set)).toEqual([...new Set(some)].sort((a, b) => a - b));

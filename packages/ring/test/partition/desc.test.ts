@@ -1,5 +1,5 @@
 import { mergeLaws } from '@ml/kv/laws';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { RingDesc } from '../../src/model/index.ts';
 import { PartitionRingDesc } from '../../src/partition/desc.ts';
@@ -28,14 +28,14 @@ describe('merging', () => {
   });
 
   for (const law of mergeLaws<PartitionRingDesc>({ show, nowUnixMs: 3000 })) {
-    test(`law: ${law.name}`, () => {
-      fc.assert(fc.property(smallPartitionRings(), smallPartitionRings(), law.check));
+    test(`law: ${law.name}`, async () => {
+      await fc.assert(fc.property(smallPartitionRings(), smallPartitionRings(), law.check));
     });
   }
 
-  test('is associative', () => {
+  test('is associative', async () => {
     const rings = smallPartitionRings();
-    fc.assert(
+    await fc.assert(
       fc.property(rings, rings, rings, (a, b, c) => {
         const left = a.merge(b, gossip).value.merge(c, gossip).value;
         const right = a.merge(b.merge(c, gossip).value, gossip).value;

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { RingView } from '../../src/lookup/view.ts';
 import { RingDesc } from '../../src/model/desc.ts';
@@ -93,8 +93,8 @@ function missing(from: readonly string[], among: readonly string[]): readonly st
 }
 
 describe('a shard', () => {
-  test('changes by one member at most when an instance comes or goes', () => {
-    fc.assert(
+  test('changes by one member at most when an instance comes or goes', async () => {
+    await fc.assert(
       fc.property(tenants, counts, sizes, fc.boolean(), (tenant, count, size, zoneAware) => {
         const config = { zoneAwarenessEnabled: zoneAware };
         const all = Array.from({ length: count }, (_, i) => member(i));
@@ -115,8 +115,8 @@ describe('a shard', () => {
     );
   });
 
-  test('only grows with its size, evenly over the zones', () => {
-    fc.assert(
+  test('only grows with its size, evenly over the zones', async () => {
+    await fc.assert(
       fc.property(tenants, counts, sizes, (tenant, count, size) => {
         const all = Array.from({ length: count }, (_, i) => member(i));
         const view = viewOf(ringWith(all), { zoneAwarenessEnabled: true });
@@ -187,8 +187,8 @@ function apply(
   );
 }
 
-test('looking back, a shard has every instance that it had within that time and that is still there', () => {
-  fc.assert(
+test('looking back, a shard has every instance that it had within that time and that is still there', async () => {
+  await fc.assert(
     fc.property(tenants, sizes, events, fc.boolean(), (tenant, size, list, zoneAware) => {
       const config = { zoneAwarenessEnabled: zoneAware };
       const lookbackS = 60;

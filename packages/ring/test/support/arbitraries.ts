@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { RingDesc } from '../../src/model/desc.ts';
 import { InstanceDesc } from '../../src/model/instance.ts';
 import { STATE_NAMES } from '../../src/model/instance-state.ts';

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { spreadTokens } from '../../src/lifecycle/spread-tokens.ts';
 import { Tokens } from '../../src/model/index.ts';
 import { PartitionRingDesc } from '../../src/partition/desc.ts';

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { md5 } from '@ml/wire/internal';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import * as z from 'zod';
 import { formatAddress } from '../../src/address.ts';
@@ -58,9 +58,9 @@ describe('the bytes of dskit', () => {
 });
 
 describe('the bytes of a packet', () => {
-  test('can be read again', () => {
+  test('can be read again', async () => {
     const senders = fc.string({ unit: fc.constantFrom(...'0123456789.:[]'), maxLength: 255 });
-    fc.assert(
+    await fc.assert(
       fc.property(senders, fc.uint8Array({ maxLength: 200 }), (sender, payload) => {
         const packet = decodePacket(encode(sender, payload).subarray(1));
         expect(packet).toEqual({ sender, payload, digest: md5(payload) });
@@ -84,8 +84,8 @@ describe('the bytes of a packet', () => {
     });
   });
 
-  test('never cause an error, whatever they are', () => {
-    fc.assert(
+  test('never cause an error, whatever they are', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 300 }), (bytes) => {
         const packet = decodePacket(bytes);
         return packet === undefined || packet.digest.length === 16;

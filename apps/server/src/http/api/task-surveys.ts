@@ -49,7 +49,7 @@ export class TaskSurveys {
     const { runtime } = this.#watch.kv;
     const { reports, view } = await this.#answersOf(ring);
     const steps = forecastTasks(reports, { ring, change, unixMs: view.at, down: view.down ?? [] });
-    for (let spent = 0; ; ) {
+    for (let spent = 0; ;) {
       const step = steps.next();
       if (step.done) return step.value;
       spent += step.value;

@@ -1,6 +1,5 @@
 import type { MemberReport, Survey } from '@ml/cluster/internal';
 import { duration } from '../../contract/format.ts';
-import { groupBy } from '../../contract/group-by.ts';
 import type {
   ServiceFinding,
   ServiceMap,
@@ -225,7 +224,7 @@ function pendingJobsOf(
 
 function shardedMapsOf(reports: readonly MemberReport[]): ServiceView['shardedMaps'] {
   const parts = reports.flatMap(({ shardedMaps }) => shardedMaps);
-  return [...groupBy(parts, ({ name }) => name)]
+  return [...Map.groupBy(parts, ({ name }) => name)]
     .map(([name, all]) => ({
       name,
       items: all.reduce((sum, { items }) => sum + items, 0),

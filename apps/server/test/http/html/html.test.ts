@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { html, raw } from '../../../src/http/html/html.ts';
 
@@ -12,8 +12,8 @@ test('HTML is not escaped, arrays are joined, undefined and false are left out',
   expect(html`${[html`<b>`, raw('<i>'), 1, undefined, false]}`.text).toBe('<b><i>1');
 });
 
-test('no string can open a tag, an attribute or an entity', () => {
-  fc.assert(
+test('no string can open a tag, an attribute or an entity', async () => {
+  await fc.assert(
     fc.property(fc.string(), (text) => {
       const { text: out } = html`${text}`;
       expect(out).not.toMatch(/[<>"']/);

@@ -1,5 +1,4 @@
 import type { MemberState } from '@ml/gossip';
-import { groupBy } from '@ml/server/internal';
 
 /** A member as one node sees it. */
 export interface SeenMember {
@@ -59,5 +58,5 @@ export interface Check {
 
 /** The nodes of each cluster. */
 export function byCluster(nodes: readonly SeenNode[]): ReadonlyMap<string, readonly SeenNode[]> {
-  return groupBy(nodes, ({ cluster }) => cluster);
+  return Map.groupBy(nodes, ({ cluster }) => cluster);
 }

@@ -1,4 +1,3 @@
-import { groupBy } from '@ml/server/internal';
 import { wallMs } from '../../node-wall-clock.ts';
 import { progressBar } from '../../report/progress.ts';
 import type { Cell } from './cell.ts';
@@ -44,7 +43,7 @@ export async function sweep(
     progress?.clear();
   }
   results.sort((a, b) => a.cell.row - b.cell.row || a.cell.seed - b.cell.seed);
-  const wanted = groupBy(cells, ({ row }) => row);
-  const rows = [...groupBy(results, ({ cell }) => cell.row)];
+  const wanted = Map.groupBy(cells, ({ row }) => row);
+  const rows = [...Map.groupBy(results, ({ cell }) => cell.row)];
   return new Map(rows.filter(([row, found]) => found.length === wanted.get(row)?.length));
 }

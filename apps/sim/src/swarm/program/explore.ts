@@ -165,9 +165,9 @@ export class Explorer {
   async shrink(found: Counterexample): Promise<Counterexample> {
     if (found.sim === undefined) return { ...found, kept: [] };
     let best = found;
-    for (let size = best.kept.length; size > 0; ) {
+    for (let size = best.kept.length; size > 0;) {
       const before = best;
-      for (let at = 0; at < best.kept.length; ) {
+      for (let at = 0; at < best.kept.length;) {
         const smaller = await this.run({ seed: best.seed, kept: best.kept.toSpliced(at, size) });
         if (smaller !== undefined && kindOf(smaller.error) === kindOf(found.error)) best = smaller;
         else at += size;

@@ -67,7 +67,7 @@ function dated(add: (...args: never[]) => void, caller: () => Caller | undefined
   };
 }
 
-/** Since Node 24 the real one waits for real immediates, which virtual time would overtake. */
+/** The real one waits for real immediates, which virtual time would overtake. */
 function streamOfBlob(this: Blob): ReadableStream<Uint8Array> {
   return new realm.ReadableStream({
     type: 'bytes',

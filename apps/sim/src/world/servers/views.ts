@@ -1,5 +1,4 @@
 import type { Member } from '@ml/gossip';
-import { groupBy } from '@ml/server/internal';
 import type { SimNode } from './member.ts';
 
 /** The members that one node sees. */
@@ -18,7 +17,7 @@ export function haveConverged(nodes: readonly SimNode[], cluster?: string): bool
   const counted = nodes.filter(
     (node) => node.gossips && (cluster === undefined || node.spec.cluster === cluster),
   );
-  const groups = groupBy(counted, ({ spec }) => spec.cluster);
+  const groups = Map.groupBy(counted, ({ spec }) => spec.cluster);
   for (const group of groups.values()) {
     if (group.some((node) => node.memberlist?.memberCount !== group.length)) return false;
   }

@@ -147,7 +147,7 @@ export class Reader {
       writer.query(() =>
         database.load(after, savedSince, context.memory.isTight ? TIGHT_PAGE_ROWS : undefined),
       );
-    for (let next: Promise<Page> | undefined = load(''); next !== undefined; ) {
+    for (let next: Promise<Page> | undefined = load(''); next !== undefined;) {
       const startedAt = context.runtime.clock.now();
       const page: Page = await next;
       // The database reads the next page while this one is merged.

@@ -10,7 +10,7 @@ export async function recoverDropped(parts: Parts, batch: string): Promise<void>
   const { runtime, members } = context;
   const { refused } = table;
   let items = 0;
-  for (let cursor: string | undefined = ''; cursor !== undefined; ) {
+  for (let cursor: string | undefined = ''; cursor !== undefined;) {
     const after: string = cursor;
     const page: Page = await writer.query(() => database.loadDropped(batch, after));
     for (const { leftMs, ...item } of page.items) {

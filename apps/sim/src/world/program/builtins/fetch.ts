@@ -123,7 +123,7 @@ async function bodyOf(request: Request, { owner }: Host): Promise<Body> {
   const nextTurn = new Promise<undefined>((resolve) => owner.complete(0, () => resolve(undefined)));
   const chunks: Uint8Array[] = [];
   let reading = reader.read();
-  for (let read = await Promise.race([reading, nextTurn]); read !== undefined; ) {
+  for (let read = await Promise.race([reading, nextTurn]); read !== undefined;) {
     if (read.done) return Buffer.concat(chunks);
     chunks.push(Buffer.from(read.value));
     reading = reader.read();
@@ -168,7 +168,7 @@ function responseOf(
   const body = hasBody ? webStream(decoded(incoming, from.host), from.signal) : null;
   if (body === null) incoming.resume();
   const headers = Object.entries(headersDistinct).flatMap(([name, values = []]) =>
-    values.map((value) => [name, value]),
+    values.map((value): [string, string] => [name, value]),
   );
   return Object.defineProperties(new realm.Response(body, { status, statusText, headers }), {
     url: { value: from.url.href.replace(/#.*/, '') },

@@ -1,5 +1,5 @@
 // Keys from seeded random numbers. OpenSSL's generator cannot be seeded, but it imports any key.
-import realCrypto, { type JsonWebKey, type KeyObject } from 'node:crypto';
+import realCrypto, { type KeyObject, type webcrypto } from 'node:crypto';
 import type { Random } from '@ml/runtime';
 
 /** The options of `generateKeyPair` that choose the key. */
@@ -84,7 +84,7 @@ export function bytesOfBigint(value: bigint): Buffer {
   return Buffer.from(hex.length % 2 === 0 ? hex : `0${hex}`, 'hex');
 }
 
-function ecKey(random: Random, { namedCurve }: KeyOptions): JsonWebKey | undefined {
+function ecKey(random: Random, { namedCurve }: KeyOptions): webcrypto.JsonWebKey | undefined {
   const [name, crv] = Object.entries(CURVES).find((names) => names.includes(`${namedCurve}`)) ?? [];
   if (name === undefined || crv === undefined) return undefined;
   const ecdh = realCrypto.createECDH(name);
@@ -102,7 +102,7 @@ function ecKey(random: Random, { namedCurve }: KeyOptions): JsonWebKey | undefin
   };
 }
 
-function rsaKey(random: Random, options: KeyOptions): JsonWebKey | undefined {
+function rsaKey(random: Random, options: KeyOptions): webcrypto.JsonWebKey | undefined {
   const { modulusLength: bits = 0, publicExponent = 0x10001 } = options;
   if (!Number.isInteger(bits) || bits < MIN_RSA_BITS || publicExponent % 2 !== 1) return undefined;
   const e = BigInt(publicExponent);

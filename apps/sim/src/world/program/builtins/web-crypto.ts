@@ -31,7 +31,7 @@ export function seededSubtle(
       args,
     );
     const like = (key: Key, format: 'raw' | 'pkcs8' | 'spki', bytes: Uint8Array): Promise<Key> =>
-      subtle.importKey(format, bytes, key.algorithm, key.extractable, key.usages);
+      subtle.importKey(format, bytes.slice(), key.algorithm, key.extractable, key.usages);
     if (!('privateKey' in made))
       return await like(made, 'raw', own.bytes(Math.ceil(Object(made.algorithm).length / 8)));
     const {

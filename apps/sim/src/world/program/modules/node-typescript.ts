@@ -41,7 +41,7 @@ export function aliasesOf(specifier: string, importer: string): readonly string[
   return createPathsMatcher(tsconfig)?.(specifier) ?? [];
 }
 
-/** Compiles a file to JavaScript for Node 20, with the options of its `tsconfig.json`. */
+/** Compiles a file to JavaScript for Node 26, with the options of its `tsconfig.json`. */
 export function transpile(
   path: string,
   source: string,
@@ -60,7 +60,7 @@ export function transpile(
     sourcefile: path,
     sourcemap: 'external',
     sourcesContent: false,
-    target: 'node20.19',
+    target: 'node26',
     platform: 'node',
     keepNames: keepsNames,
     tsconfigRaw: JSON.stringify({ compilerOptions: options }),

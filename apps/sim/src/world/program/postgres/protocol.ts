@@ -86,7 +86,7 @@ export function fieldsOf(whole: Message): Readonly<Record<string, string>> {
 /** The columns of a DataRow in text format. NULL is the empty string. */
 export function columnsOf(row: Message): readonly string[] {
   const columns: string[] = [];
-  for (let at = HEADER_BYTES + 2; at < row.length; ) {
+  for (let at = HEADER_BYTES + 2; at < row.length;) {
     const length = Math.max(row.readInt32BE(at), 0);
     columns.push(row.toString('utf8', at + 4, at + 4 + length));
     at += 4 + length;

@@ -17,8 +17,7 @@ export interface Trouble {
 
 /** `hung`: it waited for something that this fault had silenced, for as long as the client did. */
 export type Judgement =
-  | { readonly type: 'excused' | 'hung'; readonly by: Disruption }
-  | { readonly type: 'unexplained' };
+  { readonly type: 'excused' | 'hung'; readonly by: Disruption } | { readonly type: 'unexplained' };
 
 /** A request may take this long to reach the call that hangs. */
 const LEAD_MS = 1000;

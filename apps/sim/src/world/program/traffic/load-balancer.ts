@@ -104,7 +104,7 @@ export class LoadBalancer {
   async #probe(backend: Backend, onReady: () => void): Promise<void> {
     const { owner, lifetime } = backend;
     const isOver = (): boolean => owner.ending !== undefined || lifetime.stoppingMs !== undefined;
-    for (let failures = 0; !isOver() && (!this.isStopped || lifetime.readyMs === undefined); ) {
+    for (let failures = 0; !isOver() && (!this.isStopped || lifetime.readyMs === undefined);) {
       const isReady = await this.#isReady(backend);
       failures = isReady ? 0 : failures + 1;
       if (failures === PROBE.failures && backend.isEndpoint) this.#remove(backend);
