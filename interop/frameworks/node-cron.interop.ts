@@ -1,9 +1,10 @@
-// The runs that node-cron drops without telling its coordinator, in the oldest and the newest version that has one.
+// The runs that node-cron drops without telling its coordinator, in each version that drops them differently.
 import { createRequire } from 'node:module';
 import { fileURLToPath } from 'node:url';
 import { joinCluster } from '@ml/cluster';
 import newest from 'node-cron';
 import oldest from 'node-cron-4.4';
+import middle from 'node-cron-4.6';
 import { describe, test } from 'vitest';
 
 const required = createRequire(import.meta.url)('node-cron');
@@ -20,7 +21,10 @@ async function started({ expect, onTestFinished }, cron, body, options = {}) {
   onTestFinished(() => Promise.all([a.close(), b.close()]));
   const reruns: string[] = [];
   const [here, there] = Object.entries({ a, b }).map(([name, cluster]) =>
-    cluster.once({ noOverlap: true, rerun: (job) => reruns.push(`${job} in ${name}`) }),
+    cluster.once({
+      noOverlap: options.noOverlap ?? true,
+      rerun: (job) => reruns.push(`${job} in ${name}`),
+    }),
   );
   await expect.poll(() => here.run('probe', new Date(), () => {}), SOON).toBe(true);
 
@@ -54,6 +58,7 @@ describe.concurrent('an inline task', () => {
   test.for([
     ['stop', 'import', newest],
     ['destroy', 'require', required],
+    ['stop', '4.6', middle],
   ])('after %s() in its delay, another process runs it (%s)', async ([method, , cron], context) => {
     const { expect } = context;
     const run = await started(context, cron, () => {}, { maxRandomDelay: FOREVER_MS });
@@ -64,8 +69,19 @@ describe.concurrent('an inline task', () => {
     await run.here.drain();
   });
 
+  test('after stop() in the delays of two runs, another process runs both', async (context) => {
+    const options = { maxRandomDelay: FOREVER_MS, noOverlap: false };
+    const run = await started(context, newest, () => {}, options);
+    await new Promise((resolve) => run.task.once('execution:started', resolve));
+    await new Promise(setImmediate);
+    run.task.stop();
+    await context.expect
+      .poll(() => run.reruns, SOON)
+      .toEqual([...run.rerunThere, ...run.rerunThere]);
+  });
+
   test.for([
-    ['4.6, after its delay', newest, 0],
+    ['4.7, after its delay', newest, 0],
     ['4.4, which does not cancel its delay', oldest, 1000],
   ])('keeps its run when it is stopped: %s', async ([, cron, maxRandomDelay], context) => {
     const { expect } = context;
@@ -85,7 +101,7 @@ describe.concurrent('an inline task', () => {
 
 test.concurrent.for([
   ['4.4', oldest],
-  ['4.6', newest],
+  ['4.7', newest],
 ])(
   'without rerun, node-cron %s restarts the interrupted task with its due time',
   async ([, cron], { expect, onTestFinished }) => {
@@ -132,7 +148,7 @@ test.concurrent.for([
 
 describe.concurrent.for([
   ['4.4', oldest],
-  ['4.6', newest],
+  ['4.7', newest],
 ])('a background task of node-cron %s', ([, cron]) => {
   test('blocks nothing after stop() in its delay', async (context) => {
     const run = await started(context, cron, BACKGROUND, { maxRandomDelay: FOREVER_MS });

@@ -4,6 +4,7 @@ import type { Job } from './execution.ts';
 import {
   type Child,
   type CronTask,
+  delaysCancelledByStop,
   executorOf,
   isScheduled,
   type TaskEvent,
@@ -39,7 +40,7 @@ export class CronWatcher {
   watch(id: RunId, tasks: readonly CronTask[]): void {
     for (const task of tasks.filter((each) => this.#isNew(each))) {
       if ('forkProcess' in task) this.#watchBackground(task);
-      else if ('jitterTimeout' in Object(task.runner)) this.#watchInline(task);
+      else this.#watchInline(task);
     }
     if (tasks.length === 0 || !tasks.every((task) => 'forkProcess' in task)) return;
     const child = tasks.find(({ forkProcess }) => forkProcess?.connected)?.forkProcess;
@@ -65,15 +66,18 @@ export class CronWatcher {
     this.#runner.end(id, 'finished');
   }
 
-  /** `stop()` cancels the delay of the task's latest execution only. */
   #watchInline(task: CronTask): void {
-    let latest: TaskEvent | undefined;
+    const cancelled = delaysCancelledByStop(task);
+    if (cancelled === 'none') return;
+    const isDelayed = ({ execution }: TaskEvent): boolean => !execution?.startedAt;
+    let events: readonly TaskEvent[] = [];
     task.on('execution:started', (event) => {
-      if (event.execution?.reason === 'scheduled') latest = event;
+      if (event.execution?.reason !== 'scheduled') return;
+      events = cancelled === 'all' ? [...events.filter(isDelayed), event] : [event];
     });
     task.on('task:stopped', () => {
-      if (latest && !latest.execution?.startedAt) this.#runner.abandon(idOf(task, latest));
-      latest = undefined;
+      for (const event of events.filter(isDelayed)) this.#runner.abandon(idOf(task, event));
+      events = [];
     });
   }
 

@@ -18,10 +18,10 @@ export interface TaskEvent {
   readonly execution?: { readonly reason: string; readonly startedAt?: Date };
 }
 
-/** A task of node-cron 4.4 to 4.6. The optional fields are its internals: if they go, no run is taken for abandoned. */
+/** A task of node-cron 4.4 to 4.7. The optional fields are its internals: if they go, no run is taken for abandoned. */
 export interface CronTask {
   readonly name: string;
-  /** Of an inline task. It has a field `jitterTimeout` since 4.6, where `stop()` began to clear that timer. */
+  /** Of an inline task. */
   readonly runner?: InlineRunner;
   /** Of a background task. */
   readonly forkProcess?: Child;
@@ -58,6 +58,12 @@ export async function callingTasks(name: string): Promise<readonly CronTask[]> {
   const cron = copies.get(entry) ?? loadCopy(entry);
   copies.set(entry, cron);
   return [...(await cron).getTasks().values()].filter((task) => task.name === name);
+}
+
+/** Which random delays `stop()` cancels in an inline task: all of them from node-cron 4.7 on, and only the latest in 4.6. */
+export function delaysCancelledByStop({ runner = {} }: CronTask): 'all' | 'latest' | 'none' {
+  if ('jitterTimeouts' in runner) return 'all';
+  return 'jitterTimeout' in runner ? 'latest' : 'none';
 }
 
 export function isScheduled(task: CronTask): boolean {
