@@ -28,12 +28,12 @@ const CLASS_MODULES = /^(events|stream|_stream_(duplex|passthrough|readable|tran
 const ALLOWED_EXPORTS: Readonly<Record<string, string>> = {
   async_hooks:
     'AsyncResource asyncWrapProviders executionAsyncId executionAsyncResource triggerAsyncId',
-  buffer: 'Blob Buffer SlowBuffer atob btoa isAscii isUtf8 transcode',
+  buffer: 'Blob Buffer SlowBuffer atob btoa isAscii isLatin1 isUtf8 transcode',
   crypto: `Certificate Cipher Cipheriv Decipher Decipheriv Hash Hmac KeyObject Verify X509Certificate argon2Sync
     checkPrimeSync createCipher createCipheriv createDecipher createDecipheriv createHash createHmac createPrivateKey
     createPublicKey createSecretKey createVerify diffieHellman getCipherInfo getCiphers getCurves getFips getHashes hash
     hkdfSync pbkdf2Sync privateDecrypt privateEncrypt publicDecrypt scryptSync timingSafeEqual`,
-  http: 'METHODS OutgoingMessage STATUS_CODES validateHeaderName validateHeaderValue',
+  http: 'METHODS OutgoingMessage STATUS_CODES validateHeaderName validateHeaderValue websocketMask websocketUnmask',
   net: 'BlockList SocketAddress _normalizeArgs getDefaultAutoSelectFamily getDefaultAutoSelectFamilyAttemptTimeout isIP isIPv4 isIPv6',
   os: 'arch endianness platform type',
   path: PATH,
@@ -60,7 +60,7 @@ const ALLOWED_EXPORTS: Readonly<Record<string, string>> = {
   v8: `DefaultDeserializer DefaultSerializer Deserializer Serializer cachedDataVersionTag deserialize
     isStringOneByteRepresentation serialize`,
   vm: 'isContext',
-  zlib: 'codes crc32',
+  zlib: 'codes crc32 crc32c',
 };
 
 /** Loading these would change the real process, so their exports are listed here. */
