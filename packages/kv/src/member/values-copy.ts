@@ -34,8 +34,8 @@ export class ValuesCopy implements Disposable {
   readonly #askedAt = new Map<string, number>();
   readonly #inFlight = new Set<string>();
   readonly #answered = new Set<string>();
-  /** The holders that have accepted a pull's connection without answering in time. Further pulls wait longer. G-79 */
-  readonly #busy = new Set<string>();
+  /** The timeout of the next pull from each holder that was too busy to answer the last one in time. G-79 */
+  readonly #timeoutsMs = new Map<string, number>();
   #copies = 0;
   #ticks: Disposable | undefined;
   #isOver: boolean = false;
@@ -96,18 +96,26 @@ export class ValuesCopy implements Disposable {
   /** Never rejects. */
   async #pull(memberlist: Memberlist, holder: Member): Promise<void> {
     const { name } = holder;
-    this.#askedAt.set(name, this.#runtime.clock.now());
+    const askedAt = this.#runtime.clock.now();
+    this.#askedAt.set(name, askedAt);
     this.#inFlight.add(name);
     try {
-      const limit = this.#busy.has(name) ? { timeoutMs: ANSWER_LIMIT_MS } : {};
+      const timeoutMs = this.#timeoutsMs.get(name);
+      const limit = timeoutMs === undefined ? {} : { timeoutMs };
       const pairs = decodePairs(splitPairs(await memberlist.pullState(holder, limit)));
       if (pairs.some(({ pair }) => isPrivateCodec(pair.codec))) this.#copies += 1;
       this.#answered.add(name);
     } catch (err) {
-      if (isUnanswered(err)) this.#busy.add(name);
+      if (isUnanswered(err))
+        this.#timeoutsMs.set(name, longerThan(this.#runtime.clock.now() - askedAt));
       this.#runtime.log.debug({ member: name, err }, 'the values of a member could not be pulled');
     }
     this.#inFlight.delete(name);
     if (!this.#isOver) this.#onChange();
   }
+}
+
+/** Doubles a wait up to the limit for a busy member. A wait above that limit, as with a high stream timeout, stays. */
+function longerThan(waitedMs: number): number {
+  return Math.ceil(Math.max(waitedMs, Math.min(2 * waitedMs, ANSWER_LIMIT_MS)));
 }

@@ -76,27 +76,40 @@ describe('a newcomer whose seed holds no values', () => {
     expect(await readAll(newcomer)).toEqual(ALL);
   });
 
-  test('gets them from a holder that needs longer than the stream timeout to answer', async () => {
-    const seed = await cluster.start(REFUSING);
-    const transportAt = cluster.network.transport.bind(cluster.network);
-    vi.spyOn(cluster.network, 'transport').mockImplementationOnce((address) => {
-      const transport = transportAt(address);
-      const listen = transport.listen.bind(transport);
-      transport.listen = ({ onPacket, onStream }) =>
-        listen({
-          onPacket,
-          onStream: (stream) => void cluster.runtime.timers.after(9000, () => onStream(stream)),
-        });
-      return transport;
-    });
-    const holder = await cluster.start(through(seed));
-    await cluster.settle(holder.kv.values().set('plan', 'large'));
-    await cluster.runtime.runFor(5000);
-    const { kv } = await cluster.start(through(seed));
-    await cluster.runtime.runFor(12_000);
-    expect(kv.waitingFor).toBeUndefined();
-    expect(await cluster.settle(kv.values().get('plan'))).toBe('large');
-  });
+  test.each([
+    { streamTimeoutMs: 2000, firstMs: 9000, laterMs: 9000, readyMs: 25_000 },
+    { streamTimeoutMs: 2000, firstMs: 60_000, laterMs: 0, readyMs: 3000 },
+    { streamTimeoutMs: 60_000, firstMs: 70_000, laterMs: 40_000, readyMs: 102_000 },
+  ])(
+    'gets them from a holder that answers after $firstMs ms, and then after $laterMs ms',
+    async ({ streamTimeoutMs, firstMs, laterMs, readyMs }) => {
+      let delayMs = 0;
+      const seed = await cluster.start(REFUSING);
+      const transportAt = cluster.network.transport.bind(cluster.network);
+      vi.spyOn(cluster.network, 'transport').mockImplementationOnce((address) => {
+        const transport = transportAt(address);
+        const listen = transport.listen.bind(transport);
+        transport.listen = ({ onPacket, onStream }) =>
+          listen({
+            onPacket,
+            onStream: (stream) =>
+              void cluster.runtime.timers.after(delayMs, () => onStream(stream)),
+          });
+        return transport;
+      });
+      const holder = await cluster.start(through(seed));
+      await cluster.settle(holder.kv.values().set('plan', 'large'));
+      await cluster.runtime.runFor(5000);
+      delayMs = firstMs;
+      const { kv } = await cluster.start(through(seed, { gossip: { streamTimeoutMs } }));
+      await cluster.runtime.runFor(1000);
+      expect(kv.waitingFor).toContain('hold no values');
+      delayMs = laterMs;
+      await cluster.runtime.runFor(readyMs - 1000);
+      expect(kv.waitingFor).toBeUndefined();
+      expect(await cluster.settle(kv.values().get('plan'))).toBe('large');
+    },
+  );
 
   test('takes no other newcomer for the holder', async () => {
     const { seed, holder } = await mixedCluster();
