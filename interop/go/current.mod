@@ -1,6 +1,6 @@
 module ml-interop
 
-go 1.26.0
+go 1.27.0
 
 require (
 	github.com/go-kit/log v0.2.1

@@ -9,7 +9,7 @@ test('npm installs the libraries and both programs from a git URL', async () => 
   const { run } = userProject();
   await run(...(await installFromGit()));
   // A later install must keep the links.
-  await run('npm', 'install', 'node-cron@4.6.0', 'protobufjs@8.8.1');
+  await run('npm', 'install', 'node-cron@4.7.0', 'protobufjs@8.8.1');
   expect(await run('node', 'schemas.cjs')).toBe('.memberlist.KeyValuePair .ring.Desc\n');
   expect(await run('node', 'main.mjs')).toBe('Hello Ada\n');
   expect(await run('node_modules/.bin/ml-server', '-version')).toContain('revision');

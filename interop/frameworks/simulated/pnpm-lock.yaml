@@ -129,8 +129,8 @@ importers:
         specifier: 16.5.3
         version: 16.5.3(@opentelemetry/api@1.10.0)(@types/node@26.6.13)(react-dom@19.3.1(react@19.3.1))(react@19.3.1)
       node-cron:
-        specifier: 4.6.0
-        version: 4.6.0
+        specifier: 4.7.0
+        version: 4.7.0
       pg:
         specifier: 8.23.1
         version: 8.23.1
@@ -2315,8 +2315,8 @@ packages:
       sass:
         optional: true
 
-  node-cron@4.6.0:
-    resolution: {integrity: sha512-Si/bzYiKRHOB8/a99T2+SDGN582ONDMSTlJr5oCkT6GtnqPjZ2s10eoQRYkW9ZHwjVxONL+W8Fb+qR0AHMQsdg==}
+  node-cron@4.7.0:
+    resolution: {integrity: sha512-5VidKgKMA0+88wqrMgR+wKddlLdiv8KyCyJf4oRjPpFvrPtXmqGHgRsKdE33FFyLpbB1U8Vl2kbii4I2aJs4Ew==}
     engines: {node: '>=20'}
 
   node-fetch@2.7.0:
@@ -5164,7 +5164,7 @@ snapshots:
       - '@types/node'
       - babel-plugin-macros
 
-  node-cron@4.6.0: {}
+  node-cron@4.7.0: {}
 
   node-fetch@2.7.0:
     dependencies:

@@ -6,8 +6,7 @@ let lastNumber = 0;
 
 /**
  * Tells whether the running code was called, or is awaited, by one callback. It reads the async stack trace, which lists
- * exactly those callers. `AsyncLocalStorage` would also count work that the callback has merely started, and on Node 20 it
- * slows every promise of the process.
+ * exactly those callers. `AsyncLocalStorage` would also count work that the callback has merely started.
  *
  * Give it no further use: it finds nothing on Bun, or if the promise is shared, awaited later or hidden behind a callback.
  */

@@ -96,7 +96,7 @@ export class CronWatcher {
     }
     task.on('task:stopped', () => {
       if (!task.options?.maxRandomDelay) return;
-      // Such a run is either cancelled or going on, so it is neither waited for nor started again.
+      // Such a run is either cancelled or going on, so it is not waited for. It starts again only if its child ends.
       for (const run of this.#background.values())
         if (run.job === task.name && this.#clock.now() < run.delayEndsBy) this.#runner.release(run);
     });

@@ -87,7 +87,7 @@ export class NodeTcpSocket implements TcpSocket {
 
   end(done: () => void, needsInput: boolean = false): void {
     this.#socket.on('finish', done);
-    // This method may be called from within a read. On Node.js 22 and 24, a TLS shutdown discards the records that the
+    // This method may be called from within a read. A TLS shutdown can discard the records that the
     // read has not decrypted yet, so the shutdown is deferred.
     if (needsInput && this.isEncrypted && this.#hasReceived) afterIo(() => this.#socket.end());
     else this.#socket.end();
