@@ -159,7 +159,9 @@ describe.each([
     await get();
     timeWindow = 100;
     expect(await get()).toMatchObject({ status: 429, resetS: 1 });
-    await expect.poll(() => get(), { interval: 200, timeout: 20_000 }).toMatchObject({ status: 200 });
+    await expect
+      .poll(() => get(), { interval: 200, timeout: 20_000 })
+      .toMatchObject({ status: 200 });
   });
 });
 
