@@ -6,10 +6,14 @@ import { pooled } from './computation.ts';
 import { callbackOf, type Exports, type Host } from './host.ts';
 import { baseModule } from './refusal.ts';
 
+/** Matches the functions of the compression formats. Those for ZIP archives read real files and the real clock. */
+const OF_CODEC =
+  /^(create)?(gzip|gunzip|unzip|(de|in)flate(raw)?|(brotli|zstd)(de)?compress)(sync)?$/i;
+
 /** `node:zlib`, whose results arrive in virtual time. */
 export function zlibModule(host: Host): Exports {
   share(CodecStream);
-  const names = Object.keys(realZlib);
+  const names = Object.keys(realZlib).filter((name) => OF_CODEC.test(name));
   const synchronous = names.filter((name) => name.endsWith('Sync'));
   const streams = names
     .filter((name) => name.startsWith('create'))
