@@ -78,7 +78,7 @@ function goodByeAtMs(lines: readonly string[], askedAtMs: number): number {
   return Math.max(askedAtMs, ...waited.map(({ ts = '' }) => Date.parse(ts)));
 }
 
-describe.sequential('a member of either kind', () => {
+describe('a member of either kind', () => {
   test('that is frozen is suspected, refutes when it runs again, and all rings are equal again', async () => {
     const frozenAtMs = Date.now();
     const victims = VICTIMS.map((name) => cluster.node(name));
