@@ -2,8 +2,6 @@
 export function keepMemorySmall(): void {
   // By default V8 lets the heap grow to four times the live data before it collects.
   setFlag('--heap-growing-percent=30');
-  // V8's mid-tier compiler holds about 10 MiB. Hot code is still optimised by the top tier.
-  setFlag('--no-maglev');
 }
 
 /** V8 optimises the WebAssembly of fetch's HTTP parser within the first responses, which takes up to 100 ms of CPU time and 30 MiB. */
