@@ -5,11 +5,11 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { BUILD_LIMIT_MS, goBinary, serverMain } from '../harness/build.ts';
 import { type CertificateName, Certificates, TLS_SERVER_NAME } from '../harness/certificates.ts';
 import { eventually } from '../harness/eventually.ts';
-import { type GoPeer, GoPeers } from '../harness/go-peer.ts';
 import type { Flags } from '../harness/managed-process.ts';
 import { runNode } from '../harness/run-node.ts';
 import { seeActive, seeEachOther, sees } from '../harness/see-members.ts';
-import { SHARED_RING, TsNode } from '../harness/ts-node.ts';
+import { startGo, startNode } from '../harness/start-members.ts';
+import type { TsNode } from '../harness/ts-node.ts';
 
 const cleanup = new AsyncDisposableStack();
 let certificates: Certificates;
@@ -25,26 +25,6 @@ afterAll(async () => {
 
 const TRUST_ALL = { 'memberlist.tls-insecure-skip-verify': true };
 const BY_NAME = { 'memberlist.tls-server-name': TLS_SERVER_NAME };
-
-async function startGo(
-  to: AsyncDisposableStack,
-  name: string,
-  flags: Flags,
-  join?: string,
-): Promise<GoPeer> {
-  const group = await GoPeers.start({ name, flags, ...(join && { join: [join] }) });
-  return to.use(group).first;
-}
-
-async function startNode(
-  to: AsyncDisposableStack,
-  name: string,
-  flags: Flags,
-  join?: string,
-): Promise<TsNode> {
-  const all = { ...SHARED_RING, ...flags };
-  return to.use(await TsNode.start({ name, flags: all, ...(join && { join: [join] }) }));
-}
 
 /** Both kinds join each other, and ring entries travel both ways. */
 async function expectCluster(flags: Flags): Promise<void> {

@@ -1,34 +1,14 @@
 import { beforeAll, describe, expect, test } from 'vitest';
 
 import { BUILD_LIMIT_MS, goBinary, serverMain } from '../harness/build.ts';
-import { type GoPeer, GoPeers } from '../harness/go-peer.ts';
 import type { Flags } from '../harness/managed-process.ts';
 import { seeActive, seeEachOther, sees } from '../harness/see-members.ts';
-import { SHARED_RING, TsNode } from '../harness/ts-node.ts';
+import { startGo, startNode } from '../harness/start-members.ts';
+import { TsNode } from '../harness/ts-node.ts';
 
 beforeAll(async () => {
   await Promise.all([serverMain(), goBinary('peer')]);
 }, BUILD_LIMIT_MS);
-
-async function startGo(
-  to: AsyncDisposableStack,
-  name: string,
-  flags: Flags,
-  join?: string,
-): Promise<GoPeer> {
-  const group = await GoPeers.start({ name, flags, ...(join && { join: [join] }) });
-  return to.use(group).first;
-}
-
-async function startNode(
-  to: AsyncDisposableStack,
-  name: string,
-  flags: Flags,
-  join?: string,
-): Promise<TsNode> {
-  const all = { ...SHARED_RING, ...flags };
-  return to.use(await TsNode.start({ name, flags: all, ...(join && { join: [join] }) }));
-}
 
 /** Our node joins a Go peer, another Go peer joins our node, and all see every ring entry. */
 async function expectCluster(ours: Flags, theirs: Flags): Promise<void> {

@@ -5,11 +5,10 @@ import { beforeAll, describe, expect, test } from 'vitest';
 
 import { BUILD_LIMIT_MS, goBinary, serverMain } from '../harness/build.ts';
 import { eventually } from '../harness/eventually.ts';
-import { type GoPeer, GoPeers, type InstancePatch } from '../harness/go-peer.ts';
-import type { Flags } from '../harness/managed-process.ts';
+import { GoPeers, type InstancePatch } from '../harness/go-peer.ts';
 import { ringDigest } from '../harness/ring-digest.ts';
 import { type AnyNode, seeActive, seeEachOther } from '../harness/see-members.ts';
-import { SHARED_RING, TsNode } from '../harness/ts-node.ts';
+import { startGo, startNode } from '../harness/start-members.ts';
 
 beforeAll(async () => {
   await Promise.all([serverMain(), goBinary('peer')]);
@@ -17,26 +16,6 @@ beforeAll(async () => {
 
 /** Nothing but gossip carries changes, once joined. */
 const GOSSIP_ONLY = { 'memberlist.pullpush-interval': '1h' } as const;
-
-async function startGo(
-  to: AsyncDisposableStack,
-  name: string,
-  flags: Flags,
-  join?: string,
-): Promise<GoPeer> {
-  const group = await GoPeers.start({ name, flags, ...(join && { join: [join] }) });
-  return to.use(group).first;
-}
-
-async function startNode(
-  to: AsyncDisposableStack,
-  name: string,
-  flags: Flags,
-  join?: string,
-): Promise<TsNode> {
-  const all = { ...SHARED_RING, ...flags };
-  return to.use(await TsNode.start({ name, flags: all, ...(join && { join: [join] }) }));
-}
 
 async function metric(node: AnyNode, name: string): Promise<number> {
   return (await node.metrics()).value(name);
