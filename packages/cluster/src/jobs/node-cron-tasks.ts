@@ -18,7 +18,10 @@ export interface TaskEvent {
   readonly execution?: { readonly reason: string; readonly startedAt?: Date };
 }
 
-/** A task of node-cron 4.4 to 4.7. The optional fields are its internals: if they go, no run is taken for abandoned. */
+/**
+ * A task of node-cron 4.4 to 4.7. The optional fields are node-cron's internals. If a later version removes them, we no
+ * longer notice when it cancels a run.
+ */
 export interface CronTask {
   readonly name: string;
   /** Of an inline task. */

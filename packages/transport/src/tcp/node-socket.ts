@@ -87,8 +87,8 @@ export class NodeTcpSocket implements TcpSocket {
 
   end(done: () => void, needsInput: boolean = false): void {
     this.#socket.on('finish', done);
-    // This method may be called from within a read. A TLS shutdown can discard the records that the
-    // read has not decrypted yet, so the shutdown is deferred.
+    // This method may be called from within a read. A TLS shutdown can discard the records that the read has not
+    // decrypted yet, so the shutdown is deferred.
     if (needsInput && this.isEncrypted && this.#hasReceived) afterIo(() => this.#socket.end());
     else this.#socket.end();
   }
