@@ -8,7 +8,7 @@ const COUNT_INTERVAL_MS = 500;
 
 /**
  * Detects input that queues up in the kernel. In one turn (iteration) of the event loop, libuv accepts at most one
- * connection and reads at most 32 datagrams. Node.js cannot tell how many are still waiting. But a turn that takes
+ * connection and reads at most 32 datagrams from a socket. Node.js cannot tell how many are still waiting. But a turn that takes
  * fewer than that maximum has emptied the queue, so a run of turns that take the maximum indicates a backlog.
  */
 export class Backlog {
