@@ -35,6 +35,7 @@ const REGRESSIONS = [
   9_140_047, // after a crash loop in a partition, a member gets the gossip for its listed predecessors
   9_140_088, // the same after two restarts
   1_798_874_078, // the only peer of a newcomer hangs
+  1_799_182_362, // only one member accepts connections, and all others can still send to it
 ];
 const SEEDS = new Set([
   ...Array.from({ length: 16 }, (_, at) => at + 1),

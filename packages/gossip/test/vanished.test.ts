@@ -17,7 +17,7 @@ async function setUp(cluster, counts) {
   const gone = new Set();
   const queue = new BroadcastQueue({ retransmitFactor: counts.transmissions, members: () => 9 });
   const received = Array.from({ length: counts.receivers }, () => new Set());
-  const mergedStates = [];
+  const [mergedStates, copies] = [[], []];
   const broadcasts = (...args) => queue.take(...args);
   const mergeRemoteState = (state) => mergedStates.push(state);
   const sender = await cluster.add('sender', {
@@ -28,7 +28,11 @@ async function setUp(cluster, counts) {
     extend: (transport) => Object.assign(transport, { isFailing: ({ host }) => gone.has(host) }),
   });
   for (const [at, numbers] of received.entries()) {
-    const options = { delegate: delegate({ onMessage: ([number]) => numbers.add(number) }) };
+    const onMessage = ([number]) => {
+      numbers.add(number);
+      copies.push(number);
+    };
+    const options = { delegate: delegate({ onMessage }) };
     await cluster.join(await cluster.add(`receiver-${at}`, { options }), sender);
   }
   const all = counts.further === undefined ? [] : await cluster.grow(counts.further);
@@ -49,7 +53,7 @@ async function setUp(cluster, counts) {
     }
     return received.map(({ size }) => size);
   };
-  return { sender, queue, received, vanish, sendTen, mergedStates };
+  return { sender, queue, received, vanish, sendTen, mergedStates, copies };
 }
 
 test.each([1, 2, 3])(
@@ -63,6 +67,18 @@ test.each([1, 2, 3])(
     });
     vanish();
     expect(await sendTen({ isRelay: true })).toEqual([10, 10]);
+  },
+);
+
+test.each([1, 2, 3])(
+  'the only member that takes packets gets each broadcast, but not all its retransmissions, G-83 (seed %i)',
+  async (seed) => {
+    await using cluster = new Cluster({ seed, config: gossipPresets.dskit });
+    const counts = { receivers: 1, further: 12, transmissions: 8 };
+    const { vanish, sendTen, copies } = await setUp(cluster, counts);
+    vanish();
+    expect(await sendTen({ isRelay: true })).toEqual([10]);
+    expect(copies.length).toBeLessThanOrEqual(20);
   },
 );
 

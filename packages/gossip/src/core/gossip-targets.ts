@@ -99,14 +99,24 @@ export class GossipTargets {
    * 1. The targets that are alive and to which packets are not failing.
    * 2. One other such member.
    * 3. As 1 and then 2, but in any state that still gets gossip, such as suspect.
-   * 4. All of `targets`. G-83
+   * 4. All of `targets`.
+   *
+   * The exception is when only a few members take packets. A new broadcast then goes to all of them in its first round,
+   * and its retransmissions count wherever they go. Otherwise those few would get every retransmission of every member,
+   * because a member that accepts no connections may still be able to send. G-83
    */
-  mostReliable(now: number, targets: readonly MemberEntry[]): readonly MemberEntry[] {
+  mostReliable(
+    now: number,
+    targets: readonly MemberEntry[],
+    hasUnsent: boolean,
+  ): readonly MemberEntry[] {
     const { config, members } = this.#context;
     const takesPackets: Filter = (entry) => this.#takesPackets(entry);
     const isAlive: Filter = (entry) => entry.state === 'alive' && takesPackets(entry);
     if (!config.newsAtOnce || targets.every(isAlive)) return targets;
     const { allows } = this.#router.route();
+    const last = this.#lastReachable(allows);
+    if (last.length > 0) return hasUnsent ? [...new Set([...last, ...targets])] : targets;
     for (const counts of [isAlive, takesPackets]) {
       const chosen = targets.filter(counts);
       if (chosen.length > 0) return chosen;
@@ -154,6 +164,22 @@ export class GossipTargets {
       allows(entry) &&
       this.#takesPackets(entry);
     return this.#context.members.sample(limit, isAdded);
+  }
+
+  /**
+   * All live members that take packets, if there are at most `gossipNodes` of them, and packets fail to more members
+   * than that. Otherwise empty.
+   */
+  #lastReachable(allows: Filter): readonly MemberEntry[] {
+    const { config, members } = this.#context;
+    const reachable: MemberEntry[] = [];
+    let failing = 0;
+    for (const entry of members.all()) {
+      if (entry === this.#membership.ownEntry || isGone(entry.state) || !allows(entry)) continue;
+      if (!this.#takesPackets(entry)) failing += 1;
+      else if (reachable.push(entry) > config.gossipNodes) return [];
+    }
+    return failing > config.gossipNodes ? reachable : [];
   }
 
   #listens(now: number, entry: MemberEntry): boolean {

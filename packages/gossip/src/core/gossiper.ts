@@ -196,7 +196,7 @@ export class Gossiper {
     if (hasUnsent) this.#application = 'retransmits';
     const targets = this.#targets.choose(now, isUrgent ? BURST_NEIGHBOURS : Number(hasUnsent));
     const hasNews = !hasBurst && this.#application === 'retransmits';
-    const counted = hasNews ? this.#targets.mostReliable(now, targets) : targets;
+    const counted = hasNews ? this.#targets.mostReliable(now, targets, hasUnsent) : targets;
     const all = hasNews && this.#hasOwnNews ? this.#targets.widened(targets) : targets;
     const others = all === counted ? [] : atOtherAddresses(all, counted);
     const served = hasBurst
