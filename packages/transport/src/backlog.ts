@@ -8,8 +8,8 @@ const COUNT_INTERVAL_MS = 500;
 
 /**
  * Detects input that queues up in the kernel. In one turn (iteration) of the event loop, libuv accepts at most one
- * connection and reads at most 32 datagrams from a socket. Node.js cannot tell how many are still waiting. But a turn that takes
- * fewer than that maximum has emptied the queue, so a run of turns that take the maximum indicates a backlog.
+ * connection and reads at most 32 datagrams from a socket. Node.js cannot tell how many are still waiting. But a turn
+ * that takes fewer than that maximum has emptied the queue, so a run of turns that take the maximum indicates a backlog.
  */
 export class Backlog {
   readonly #runtime: Runtime;
@@ -31,6 +31,11 @@ export class Backlog {
   get since(): number | undefined {
     const isFull = this.#taken >= this.#perTurn;
     return this.#fullTurns + Number(isFull) >= 2 ? this.#startedAt : undefined;
+  }
+
+  /** The number of consecutive full turns before this one. */
+  get fullTurns(): number {
+    return this.#fullTurns;
   }
 
   /** Counts one connection or datagram. */

@@ -17,15 +17,21 @@ export class AcceptQueue {
   readonly #runtime: Runtime;
   readonly #backlog: Backlog;
   readonly #shed: () => void;
+  readonly #sockets: () => number;
   #windowStartedAt = 0;
+  #windowStartTurn = 0;
   #accepted = 0;
   #streams = 0;
 
-  /** @param shed resets all connections that wait */
-  constructor(runtime: Runtime, shed: () => void) {
+  /**
+   * @param shed resets all connections that wait
+   * @param sockets how many sockets listen on the port
+   */
+  constructor(runtime: Runtime, shed: () => void, sockets: () => number) {
     this.#runtime = runtime;
     this.#backlog = new Backlog(runtime, 1);
     this.#shed = shed;
+    this.#sockets = sockets;
   }
 
   /** As {@link Backlog.since}. */
@@ -45,11 +51,15 @@ export class AcceptQueue {
     this.#accepted += 1;
     if (this.backlogSince !== undefined) {
       if (now - this.#windowStartedAt < SHED_INTERVAL_MS) return;
+      // Each socket gives at most one connection in a turn. While most sockets give none, their queues stay short.
+      const turns = this.#backlog.fullTurns - this.#windowStartTurn;
+      const isSaturated = 2 * this.#accepted >= turns * this.#sockets();
       // Resets the queue only if most of the recently accepted connections carried packets. If most were streams, the
       // backlog comes from a burst of joins, and drains by itself.
-      if (2 * this.#streams < this.#accepted) this.#shed();
+      if (isSaturated && 2 * this.#streams < this.#accepted) this.#shed();
     }
     this.#windowStartedAt = now;
+    this.#windowStartTurn = this.#backlog.fullTurns;
     this.#accepted = 0;
     this.#streams = 0;
   }

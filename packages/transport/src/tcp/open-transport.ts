@@ -40,6 +40,7 @@ export async function openTcpTransport(
     shed: () => {
       for (const listener of listeners) listener.shed();
     },
+    sockets: () => Math.max(...listeners.map((listener) => listener.sockets)),
   });
   try {
     const addresses = settings.bindAddresses.length > 0 ? settings.bindAddresses : ['0.0.0.0'];

@@ -75,6 +75,8 @@ export interface ListenerEvents {
 export interface TcpListener {
   /** The port that the system gave, if port 0 was asked for. */
   readonly port: number;
+  /** How many sockets listen on the port. */
+  readonly sockets: number;
   /** Resets the connections that wait to be accepted, and accepts faster from now on if the system allows that. */
   shed(): void;
   /** Accepts no more connections. Those accepted stay open. */

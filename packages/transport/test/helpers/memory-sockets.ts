@@ -44,6 +44,7 @@ export class MemoryNetwork {
         this.#listeners.set(actual, events);
         return {
           port: actual,
+          sockets: 1,
           shed: () => {},
           close: async () => void this.#listeners.delete(actual),
         };

@@ -37,10 +37,27 @@ test.runIf(process.platform === 'linux')(
     queueConnections(listener.port, 100);
     listener.shed();
     await nextTurn();
-    expect(seen.accepted).toBe(0);
+    expect([seen.accepted, listener.sockets]).toEqual([0, 128]);
     queueConnections(listener.port, 100);
     for (let turn = 0; turn < 10; turn++) await nextTurn();
     expect(seen).toEqual({ accepted: 100, failures: [] });
+  },
+);
+
+test.runIf(process.platform === 'linux')(
+  'a listener that runs out of file descriptors in a reset goes on with one socket',
+  () => {
+    const program = `
+      import { listen } from '${new URL('../../src/tcp/node-listener.ts', import.meta.url)}';
+      const events = { onFailure: ({ cause }) => console.log(cause.code) };
+      const listener = await listen({ host: '${HOST}', port: 0 }, events, {});
+      listener.shed();
+      await new Promise(setImmediate);
+      console.log(listener.sockets);
+      await listener.close();`;
+    const node = [process.execPath, '--conditions=@ml/source', '-e', program];
+    const { stdout } = spawnSync('sh', ['-c', 'ulimit -n 100 && exec "$@"', 'sh', ...node]);
+    expect(String(stdout)).toBe('EMFILE\n1\n');
   },
 );
 

@@ -6,7 +6,7 @@ import { tcpTransportMetrics } from '../../src/tcp/metrics.ts';
 import { tcpTransportDefaults } from '../../src/tcp/options.ts';
 
 /** Runs turns of one second. In each the listener accepts a `p`acket, a `s`tream or nothing. */
-function run(turns, handler = { toleratesLoss: true }) {
+function run(turns, handler = { toleratesLoss: true }, { sockets = 1, perTurn = 1 } = {}) {
   let now = 0;
   const [immediates, shedAt] = [[], []];
   const runtime = {
@@ -19,11 +19,12 @@ function run(turns, handler = { toleratesLoss: true }) {
     runtime,
     metrics: tcpTransportMetrics(noMetrics),
     shed: () => shedAt.push(now),
+    sockets: () => sockets,
   });
   inbound.start(handler);
   const { queue } = inbound;
   for (const turn of turns) {
-    if (turn !== '-') queue.onAccept();
+    for (let at = 0; at < perTurn && turn !== '-'; at++) queue.onAccept();
     if (turn === 's') queue.onStream();
     now += 1000;
     for (const next of immediates.splice(0)) next();
@@ -44,6 +45,13 @@ test('a queue of packets that never drains is shed every 30 s, and no other is, 
   expect(run('pps'.repeat(25)).shedAt).toEqual([30_000, 60_000]);
   expect(run('pss'.repeat(25)).shedAt).toEqual([]);
   expect(run('ppppp-'.repeat(15)).shedAt).toEqual([]);
+});
+
+test.each([
+  [45, []],
+  [100, [30_000, 60_000]],
+])('128 sockets that give %i connections in each turn are shed at %j, T-54', (perTurn, shedAt) => {
+  expect(run('p'.repeat(75), undefined, { sockets: 128, perTurn }).shedAt).toEqual(shedAt);
 });
 
 test('a queue that may hold reliable messages is never shed, T-54', () => {
