@@ -83,6 +83,20 @@ test.each([1, 2, 3])(
 );
 
 test.each([1, 2, 3])(
+  'the last three members get a broadcast that is transmitted only twice, G-83 (seed %i)',
+  async (seed) => {
+    await using cluster = new Cluster({ seed, config: gossipPresets.dskit });
+    const { vanish, sendTen } = await setUp(cluster, {
+      receivers: 3,
+      further: 6,
+      transmissions: 2,
+    });
+    vanish();
+    expect(await sendTen({ isRelay: true })).toEqual([10, 10, 10]);
+  },
+);
+
+test.each([1, 2, 3])(
   'broadcasts are not used up on earlier processes at the own address, G-83 (seed %i)',
   async (seed) => {
     await using cluster = new Cluster({ seed, config: gossipPresets.dskit });

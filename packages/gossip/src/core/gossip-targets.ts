@@ -101,9 +101,10 @@ export class GossipTargets {
    * 3. As 1 and then 2, but in any state that still gets gossip, such as suspect.
    * 4. All of `targets`.
    *
-   * The exception is when only a few members take packets. A new broadcast then goes to all of them in its first round,
-   * and its retransmissions count wherever they go. Otherwise those few would get every retransmission of every member,
-   * because a member that accepts no connections may still be able to send. G-83
+   * Failing packets do count if only the members of {@link lastReachable} are left, who all get a new broadcast in its
+   * first round. Otherwise those few would get every retransmission of every member, because a member that accepts no
+   * connections may still be able to send. G-83
+   * @param hasUnsent whether this is the first round of some broadcast
    */
   mostReliable(
     now: number,
@@ -114,9 +115,10 @@ export class GossipTargets {
     const takesPackets: Filter = (entry) => this.#takesPackets(entry);
     const isAlive: Filter = (entry) => entry.state === 'alive' && takesPackets(entry);
     if (!config.newsAtOnce || targets.every(isAlive)) return targets;
+    const [last] = this.lastReachable();
+    if (last !== undefined)
+      return hasUnsent ? [last, ...targets.filter((entry) => !takesPackets(entry))] : targets;
     const { allows } = this.#router.route();
-    const last = this.#lastReachable(allows);
-    if (last.length > 0) return hasUnsent ? [...new Set([...last, ...targets])] : targets;
     for (const counts of [isAlive, takesPackets]) {
       const chosen = targets.filter(counts);
       if (chosen.length > 0) return chosen;
@@ -170,8 +172,9 @@ export class GossipTargets {
    * All live members that take packets, if there are at most `gossipNodes` of them, and packets fail to more members
    * than that. Otherwise empty.
    */
-  #lastReachable(allows: Filter): readonly MemberEntry[] {
+  lastReachable(): readonly MemberEntry[] {
     const { config, members } = this.#context;
+    const { allows } = this.#router.route();
     const reachable: MemberEntry[] = [];
     let failing = 0;
     for (const entry of members.all()) {

@@ -197,7 +197,9 @@ export class Gossiper {
     const targets = this.#targets.choose(now, isUrgent ? BURST_NEIGHBOURS : Number(hasUnsent));
     const hasNews = !hasBurst && this.#application === 'retransmits';
     const counted = hasNews ? this.#targets.mostReliable(now, targets, hasUnsent) : targets;
-    const all = hasNews && this.#hasOwnNews ? this.#targets.widened(targets) : targets;
+    const wide = hasNews && this.#hasOwnNews ? this.#targets.widened(targets) : targets;
+    const all =
+      hasUnsent && counted !== targets ? [...wide, ...this.#targets.lastReachable()] : wide;
     const others = all === counted ? [] : atOtherAddresses(all, counted);
     const served = hasBurst
       ? this.#sendBurst(now, targets)
