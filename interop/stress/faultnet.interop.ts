@@ -15,10 +15,12 @@ import { seesOnlyActive } from '../harness/sees-only-active.ts';
 
 let cleanup = new AsyncDisposableStack();
 
-afterEach(async () => {
+async function cleanUp() {
   await cleanup[Symbol.asyncDispose]();
   cleanup = new AsyncDisposableStack();
-});
+}
+
+afterEach(cleanUp);
 
 describe('the fault-injecting network', () => {
   beforeAll(async () => {
@@ -85,7 +87,7 @@ describe('the fault-injecting network', () => {
       const { net, udp } = await pair(seed);
       await net.impair({ loss: 0.3 }, { to: ['10.77.0.2'] });
       lost.push((await udp(200)).missing);
-      await cleanup[Symbol.asyncDispose]();
+      await cleanUp();
     }
     expect(lost[0]).not.toEqual([]);
     expect(lost[1]).toEqual(lost[0]);
