@@ -4,7 +4,7 @@ import { Cat, CatsService } from './cats.service';
 
 class CreateCatDto {
   @IsString()
-  name: string;
+  name!: string;
 }
 
 @Controller('cats')
