@@ -14,12 +14,13 @@ catalog:
   typescript: 7.1.2
   vitest: 5.1.2
   zod: ^4.7.4
-onlyBuiltDependencies: []
-ignoredBuiltDependencies:
-  - dtrace-provider
-  - esbuild
-  - protobufjs
-managePackageManagerVersions: false
+allowBuilds:
+  dtrace-provider: false
+  esbuild: false
+  protobufjs: false
+pmOnFail: ignore
+# Installs use the committed lockfile as it is. The minimum age of a release is checked when that file changes.
+trustLockfile: true
 # @ml/runtime has @ml/config and @ml/wire as optional peers, for its deprecated entry points.
 ignoreWorkspaceCycles: true
 overrides:

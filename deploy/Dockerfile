@@ -11,10 +11,10 @@ ARG ML_BUILD_REVISION
 ARG ML_BUILD_BRANCH
 WORKDIR /source
 COPY . .
-RUN npx --yes pnpm@10 install --frozen-lockfile
-RUN npx --yes pnpm@10 exec turbo run build stamp --filter=@ml/server... --filter=@ml/sim... --output-logs=errors-only
-RUN npx --yes pnpm@10 --filter=@ml/server deploy --legacy --prod /out/server
-RUN npx --yes pnpm@10 --filter=@ml/sim deploy --legacy --prod /out/sim
+RUN npx --yes pnpm@12 install --frozen-lockfile
+RUN npx --yes pnpm@12 exec turbo run build stamp --filter=@ml/server... --filter=@ml/sim... --output-logs=errors-only
+RUN npx --yes pnpm@12 --filter=@ml/server deploy --legacy --prod /out/server
+RUN npx --yes pnpm@12 --filter=@ml/sim deploy --legacy --prod /out/sim
 RUN install --mode=755 /out/server/bin/ml-server.js /out/server/bin/ml-server
 RUN install --mode=755 /out/sim/bin/ml-sim.js /out/sim/bin/ml-sim
 

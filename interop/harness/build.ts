@@ -78,7 +78,7 @@ async function buildServer(): Promise<string> {
     '--output-logs=errors-only',
   ];
   try {
-    await run('npx', ['--yes', 'pnpm@10', 'exec', ...turbo], {
+    await run('npx', ['--yes', 'pnpm@12', 'exec', ...turbo], {
       cwd: REPOSITORY_DIR,
       maxBuffer: MAX_OUTPUT_BYTES,
     });

@@ -11,13 +11,15 @@ export function installFrameworks(): Promise<void> {
   return installProject('frameworks/simulated');
 }
 
-/** Installs a folder of `interop/` from its own lockfile. To change that, run `pnpm add` there with the first two flags. */
+/** Installs a folder of `interop/` from its own lockfile. To change that, run `pnpm add` there with the first three flags. */
 export async function installProject(folder: string): Promise<void> {
   await using _lock = await MachineLock.take(folder);
   const flags = [
     '--ignore-workspace',
     '--ignore-pnpmfile',
+    '--ignore-scripts',
     '--frozen-lockfile',
+    '--trust-lockfile',
     '--prefer-offline',
   ];
   await runCommand([...PNPM, 'install', ...flags], join(INTEROP_DIR, folder));

@@ -3,7 +3,7 @@ import { execFile } from 'node:child_process';
 import { HarnessError } from './errors.ts';
 
 /** Runs pnpm on a machine that has only npm. */
-export const PNPM: readonly string[] = ['npx', '--yes', 'pnpm@10'];
+export const PNPM: readonly string[] = ['npx', '--yes', 'pnpm@12'];
 
 /**
  * Runs a command to completion, with `env` added to the environment.
