@@ -44,7 +44,7 @@ export class Channels {
 
   #take({ name, server, timeoutMs }: Question): Channel {
     const idle = this.#idle.pop();
-    // On Node 20.19 a channel caches its answers, so it must not be asked for a name twice.
+    // c-ares caches a channel's answers unless the runtime turns that off, so no channel is asked for a name twice.
     const isNewName = idle?.names.includes(name.toLowerCase()) === false;
     if (isNewName && idle.server === server && idle.timeoutMs === timeoutMs) return idle;
     const tries = Math.ceil(timeoutMs / LONGEST_TRY_MS);

@@ -1,4 +1,4 @@
-import { writeFileSync } from 'node:fs';
+import { fstatSync, writeFileSync } from 'node:fs';
 import type { Writable } from 'node:stream';
 import { errorCode } from './errors.ts';
 
@@ -32,8 +32,7 @@ export function endWithReader(output: Writable): void {
 /** If a standard stream is a file and the disk fills up during a write, Node.js drops the rest without an error. */
 function reportShortWrites(stream: Writable): void {
   const fd: unknown = Reflect.get(stream, 'fd');
-  // Not fstatSync(): after that call on a pipe, the next import of Node.js 20 can fail to follow symbolic links.
-  if (typeof fd !== 'number' || Reflect.get(stream, '_type') !== 'fs') return;
+  if (typeof fd !== 'number' || !fstatSync(fd).isFile()) return;
   stream._write = (chunk: Uint8Array, _encoding, done) => {
     try {
       writeFileSync(fd, chunk);
