@@ -1,7 +1,7 @@
 /** The guarantees of `runPerKey()`, with the times that docs/reference/guarantees.md states. */
 import { errorMessage } from '@ml/runtime';
 import { drainLimitMs } from '../../../world/program/task-order.ts';
-import { type Connectivity, lists } from './connectivity.ts';
+import { type Connectivity, lists, type Observed } from './connectivity.ts';
 import { failoverMs, JOIN_MS, wrong } from './ring-rules.ts';
 import type { TaskGroup, Worker } from './task-sample.ts';
 import type { Finding, Rule } from './watch.ts';
@@ -150,15 +150,18 @@ function gapOf(
     ({ member, waiting }) =>
       waiting.has(key) &&
       network.processes.some(
-        (other) =>
-          lists(member, other) &&
-          (other.owner.ending !== undefined || network.isResending(member, other)),
+        (other) => lists(member, other) && (hasClosed(other) || network.isResending(member, other)),
       ),
   );
   if (delayed === undefined) return wrong(`${key} had no task`, limitMs);
   // The owner is part of the text, so that a further move starts the time anew.
   const text = `${key} had no task while ${delayed.id} waited for a silent member`;
   return { ...wrong(text, limitMs + SILENCE_MS), isNew: isAwaitedAgain(key, [delayed]) };
+}
+
+/** A process can outlive its member by seconds, while its last packets to lost machines time out. */
+function hasClosed({ owner, joins }: Observed): boolean {
+  return owner.ending !== undefined || joins.memberlist?.closed.aborted === true;
 }
 
 /** A key that is removed and added again, or moves away and back, needs a new handover. */
