@@ -27,6 +27,11 @@ export interface HeartbeatCodec<T> {
   ): { readonly change: T | undefined; readonly missing: readonly number[] };
   /** Only the items with these ids. */
   select(value: T, ids: ReadonlySet<number>): T;
+  /**
+   * All items but those with these ids. With it, a member relays only the tombstones that a push/pull has brought, and
+   * not the other changed items, which vectors carry.
+   */
+  omit?(value: T, ids: ReadonlySet<number>): T;
 }
 
 /** How a program writes its heartbeats under one key. */

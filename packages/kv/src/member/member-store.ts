@@ -74,6 +74,7 @@ export function memberStore(options: AllKvOptions, member: StoreMember): KvStore
       member.sync.amongGo.onChange(publication);
       return member.sync.vectors.carry(publication) || member.delegate.isInFirstCopy;
     },
+    partToBroadcast: (publication) => member.sync.vectors.uncarriedPart(publication),
 
     // Hooks that decide what is not sent, above all by an observer.
     isWithheld: (key, { value, codecId }) =>
