@@ -15,8 +15,9 @@ if (process.env.npm_config_global === 'true') {
   process.exit(1);
 }
 
-// npm passes on its --force, with which pnpm would download the native binaries of every platform.
-delete process.env.npm_config_force;
+// pnpm reads .npmrc files, but not the variable in which npm passes on its --registry.
+const { npm_config_registry: registry = process.env.NPM_CONFIG_REGISTRY } = process.env;
+if (registry) process.env.PNPM_CONFIG_REGISTRY ??= registry;
 
 const [pnpm] = JSON.parse(readFileSync('package.json', 'utf8')).packageManager.split('+');
 rmSync('node_modules', { recursive: true, force: true });
