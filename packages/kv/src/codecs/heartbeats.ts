@@ -28,8 +28,8 @@ export interface HeartbeatCodec<T> {
   /** Only the items with these ids. */
   select(value: T, ids: ReadonlySet<number>): T;
   /**
-   * All items but those with these ids. With it, a member relays only the tombstones that a push/pull has brought, and
-   * not the other changed items, which vectors carry.
+   * The tombstones, and the items whose ids are not among these. With it, a member relays only the tombstones that a
+   * push/pull has brought, and not the other changed items, which vectors carry.
    */
   omit?(value: T, ids: ReadonlySet<number>): T;
 }

@@ -3,7 +3,7 @@ import { canonicalRing, ringHeartbeats } from '../../src/model/heartbeats.ts';
 import { InstanceDesc, RingDesc } from '../../src/model/index.ts';
 import { Tokens } from '../../src/model/tokens.ts';
 
-const { of, raise, select } = ringHeartbeats;
+const { of, omit, raise, select } = ringHeartbeats;
 const BASE = InstanceDesc.of({ id: 'a', heartbeatUnixS: 10, tokens: Tokens.of([1, 2]) });
 const ringWith = (...changes) =>
   RingDesc.of(changes.map((one) => new InstanceDesc({ ...BASE, ...one })));
@@ -53,4 +53,11 @@ test('vectors carry neither of two ids with one hash', () => {
   );
   expect(raise(older, of(newer)).missing).toHaveLength(2);
   expect(canonicalRing(older)).not.toEqual(canonicalRing(newer));
+});
+
+test('omit() keeps a tombstone whose id has the hash of an omitted one', () => {
+  const [left, live] = ringWith({ id: 'buckeroo' }, { id: 'plumless' }).instances;
+  const ring = RingDesc.of([left.tombstone(11), live]);
+  const ids = new Set(of(ring).map(({ id }) => id));
+  expect(omit(ring, ids).mergeContent()).toEqual(['buckeroo']);
 });
