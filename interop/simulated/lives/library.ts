@@ -1,5 +1,5 @@
 /** Loads the packages of a checkout with a short memory of deletes, for which no option exists. */
-import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -54,32 +54,13 @@ export async function loadLibrary(
       platform: 'node',
       target: 'node26',
       conditions: ['@ml/source'],
-      plugins: [ownDeferred(checkouts.previous), sharing, shortMemory],
+      plugins: [sharing, shortMemory],
       logLevel: 'error',
     });
     return createRequire(import.meta.url)(outfile);
   } finally {
     rmSync(folder, { recursive: true });
   }
-}
-
-/** The packages of 0.11.0 import a class `Deferred`, which the shared runtime of a later version lacks. */
-function ownDeferred(release: string): Plugin {
-  const file = join(release, 'packages/runtime/src/deferred.ts');
-  return {
-    name: 'own Deferred',
-    setup({ onResolve, onLoad }) {
-      if (!existsSync(file)) return;
-      onResolve({ filter: /^@ml\/runtime\/internal$/, namespace: 'file' }, ({ path }) => ({
-        path,
-        namespace: 'with-deferred',
-      }));
-      onLoad({ filter: /./, namespace: 'with-deferred' }, ({ path }) => ({
-        contents: `export * from '${path}'; export { Deferred } from ${JSON.stringify(file)};`,
-        resolveDir: release,
-      }));
-    },
-  };
 }
 
 /** Fails the build if an edit finds nothing, so that a change of the source cannot switch it off. */

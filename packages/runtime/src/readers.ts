@@ -1,4 +1,5 @@
 import { onAbort, throwIfAborted } from './abort.ts';
+import { Deferred } from './deferred.ts';
 
 /** Options of a reader. */
 export interface ReadOptions {
@@ -8,7 +9,7 @@ export interface ReadOptions {
 
 /** The readers of a {@link Latest} or a {@link Mailbox}, which wait for new values and for the end. */
 export class Readers {
-  readonly #waiting = new Set<PromiseWithResolvers<void>>();
+  readonly #waiting = new Set<Deferred<void>>();
   #closed: boolean = false;
   #failure: { readonly error: unknown } | undefined;
 
@@ -51,7 +52,7 @@ export class Readers {
           throw this.#failure.error;
         }
         if (this.#closed) break;
-        const changed = Promise.withResolvers<void>();
+        const changed = new Deferred<void>();
         using _link = onAbort(signal, () => changed.resolve());
         this.#waiting.add(changed);
         await changed.promise;

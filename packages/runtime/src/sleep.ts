@@ -1,4 +1,5 @@
 import { abortReason, onAbort } from './abort.ts';
+import { Deferred } from './deferred.ts';
 import { checkOptions } from './options.ts';
 import type { Runtime } from './runtime.ts';
 
@@ -9,7 +10,7 @@ export function sleep(
   options: { readonly signal?: AbortSignal | undefined } = {},
 ): Promise<void> {
   checkOptions('sleep', options, { signal: true });
-  const woken = Promise.withResolvers<void>();
+  const woken = new Deferred<void>();
   const timer = runtime.timers.after(ms, () => {
     link[Symbol.dispose]();
     woken.resolve();
