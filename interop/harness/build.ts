@@ -8,6 +8,7 @@ import { errorMessage } from '@ml/runtime';
 import { HarnessError } from './errors.ts';
 import { MachineLock } from './machine-lock.ts';
 import { BIN_DIR, BUILD_DIR, INTEROP_DIR, REPOSITORY_DIR } from './paths.ts';
+import { PNPM, runCommand } from './run-command.ts';
 
 const run = promisify(execFile);
 
@@ -78,15 +79,9 @@ async function buildServer(): Promise<string> {
     '--output-logs=errors-only',
   ];
   try {
-    await run('npx', ['--yes', 'pnpm@12', 'exec', ...turbo], {
-      cwd: REPOSITORY_DIR,
-      maxBuffer: MAX_OUTPUT_BYTES,
-    });
-  } catch (error) {
-    const output = error instanceof Error && 'stdout' in error ? `\n${error.stdout}` : '';
-    throw new HarnessError(`the server cannot be built: ${errorMessage(error)}${output}`, {
-      cause: error,
-    });
+    await runCommand([...PNPM, 'exec', ...turbo], REPOSITORY_DIR);
+  } catch (cause) {
+    throw new HarnessError(`the server cannot be built: ${errorMessage(cause)}`, { cause });
   }
   return SERVER_MAIN;
 }
