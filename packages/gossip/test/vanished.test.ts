@@ -56,17 +56,18 @@ async function setUp(cluster, counts) {
   return { sender, queue, received, vanish, sendTen, mergedStates, copies };
 }
 
-test.each([1, 2, 3])(
-  'relayed broadcasts reach both other members after nine have vanished, G-83 (seed %i)',
-  async (seed) => {
+test.each(
+  [1, 2, 3].flatMap((seed) => [
+    { seed, receivers: 2, further: 9, transmissions: 8, received: [10, 10] },
+    { seed, receivers: 3, further: 6, transmissions: 2, received: [10, 10, 10] },
+  ]),
+)(
+  'relayed broadcasts with $transmissions transmissions reach all $receivers other members after $further have vanished, G-83 (seed $seed)',
+  async ({ seed, received, ...counts }) => {
     await using cluster = new Cluster({ seed, config: gossipPresets.dskit });
-    const { vanish, sendTen } = await setUp(cluster, {
-      receivers: 2,
-      further: 9,
-      transmissions: 8,
-    });
+    const { vanish, sendTen } = await setUp(cluster, counts);
     vanish();
-    expect(await sendTen({ isRelay: true })).toEqual([10, 10]);
+    expect(await sendTen({ isRelay: true })).toEqual(received);
   },
 );
 
@@ -79,20 +80,6 @@ test.each([1, 2, 3])(
     vanish();
     expect(await sendTen({ isRelay: true })).toEqual([10]);
     expect(copies.length).toBeLessThanOrEqual(20);
-  },
-);
-
-test.each([1, 2, 3])(
-  'the last three members get a broadcast that is transmitted only twice, G-83 (seed %i)',
-  async (seed) => {
-    await using cluster = new Cluster({ seed, config: gossipPresets.dskit });
-    const { vanish, sendTen } = await setUp(cluster, {
-      receivers: 3,
-      further: 6,
-      transmissions: 2,
-    });
-    vanish();
-    expect(await sendTen({ isRelay: true })).toEqual([10, 10, 10]);
   },
 );
 
