@@ -3,6 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { z } from 'zod';
 import { CodecError, jsonLww, LwwMap } from '../../src/index.ts';
 import { utf8 } from '../support/bytes.ts';
+import { RESPELLED_VALUES } from '../support/respelled-values.ts';
 
 const NOW = 1_700_000_000_000;
 const AT = { localCas: true, nowUnixMs: NOW };
@@ -63,6 +64,17 @@ describe('a last-writer-wins map', () => {
   test('accepts any value without a schema', () => {
     expect(jsonLww('any').decode(utf8('{"a":{"t":1,"v":"text"}}')).get('a')).toBe('text');
   });
+
+  test.each(RESPELLED_VALUES)(
+    'has the same digest at the writer of $name and at a peer',
+    ({ value, decoded }) => {
+      const any = jsonLww('any');
+      const written = any.normalize(new LwwMap().set('a', value, NOW));
+      const received = any.decode(any.encode(written));
+      expect(any.canonical(received)).toEqual(any.canonical(written));
+      expect([written.get('a'), received.get('a')]).toEqual([decoded, decoded]);
+    },
+  );
 
   test.each(['', '[]', '\u0000'])('is refused when the bytes are not valid (%s)', (text) => {
     expect(() => codec.decode(utf8(text))).toThrow(CodecError);
