@@ -1,3 +1,4 @@
+import { memoryMetrics } from '@ml/metrics';
 import { expect, test } from 'vitest';
 import { BroadcastQueue } from '../src/core/broadcast-queue.ts';
 import { gossipPresets } from '../src/settings/config.ts';
@@ -24,6 +25,7 @@ async function setUp(cluster, counts) {
     host: counts.host,
     options: {
       delegate: delegate({ broadcasts, mergeRemoteState, toleratesLoss: counts.toleratesLoss }),
+      metrics: counts.metrics,
     },
     extend: (transport) => Object.assign(transport, { isFailing: ({ host }) => gone.has(host) }),
   });
@@ -137,4 +139,20 @@ test('a broadcast that was used up before any packet failed is sent to the other
   vanish();
   await cluster.runFor(1000);
   expect(received.map(({ size }) => size)).toEqual([1, 1, 1]);
+});
+
+test('a gossip round counts as one choice of targets while members have vanished, G-60', async () => {
+  const config = { ...gossipPresets.dskit, zoneRouting: { zone: 'a', role: 'bridge' } };
+  await using cluster = new Cluster({ config: { ...config, pushPullIntervalMs: 0 } });
+  const metrics = memoryMetrics();
+  const counts = { receivers: 1, further: 12, transmissions: 8 };
+  const { sender, queue, vanish } = await setUp(cluster, { ...counts, metrics });
+  const choices = () => metrics.value('memberlist_client_zone_aware_routing_select_nodes_total');
+  await cluster.runFor(30_000);
+  vanish();
+  const before = choices();
+  queue.queue({ bytes: Uint8Array.of(1) });
+  sender.memberlist.wakeGossip();
+  await cluster.runFor(1);
+  expect(choices() - before).toBe(1);
 });

@@ -23,6 +23,8 @@ export class GossipTargets {
   /** {@link Membership.updates} and {@link Membership.aliveUpdates} at the last round. */
   #updates = 0;
   #aliveUpdates = 0;
+  /** The members that the last round's route allows. A round takes one route, since the router counts and logs each. */
+  #allows: Filter = () => true;
 
   constructor(context: CoreContext, membership: Membership) {
     this.#context = context;
@@ -48,6 +50,7 @@ export class GossipTargets {
     const { config, members } = this.#context;
     const { ownEntry, updates, aliveUpdates } = this.#membership;
     const { allows, isNear, preferred } = this.#router.route();
+    this.#allows = allows;
     const first = preferred !== undefined && this.#listens(now, preferred) ? [preferred] : [];
     const add = (entry: MemberEntry, limit: number): void => {
       if (entry !== ownEntry && first.length < limit && !first.includes(entry)) first.push(entry);
@@ -89,7 +92,7 @@ export class GossipTargets {
       (entry) => allows(entry) && !first.includes(entry) && this.#listens(now, entry),
     );
     const targets = [...first, ...others];
-    return [...this.#connectedRelay(targets, allows), ...targets];
+    return [...this.#connectedRelay(targets), ...targets];
   }
 
   /**
@@ -118,13 +121,12 @@ export class GossipTargets {
     const [last] = this.lastReachable();
     if (last !== undefined)
       return hasUnsent ? [last, ...targets.filter((entry) => !takesPackets(entry))] : targets;
-    const { allows } = this.#router.route();
     for (const counts of [isAlive, takesPackets]) {
       const chosen = targets.filter(counts);
       if (chosen.length > 0) return chosen;
       const other = members.sample(
         1,
-        (entry) => counts(entry) && allows(entry) && this.#listens(now, entry),
+        (entry) => counts(entry) && this.#allows(entry) && this.#listens(now, entry),
       );
       if (other.length > 0) return other;
     }
@@ -157,13 +159,12 @@ export class GossipTargets {
     limit: number,
     counts: Filter = () => true,
   ): readonly MemberEntry[] {
-    const { allows } = this.#router.route();
     const isAdded: Filter = (entry) =>
       entry !== this.#membership.ownEntry &&
       !isGone(entry.state) &&
       !targets.includes(entry) &&
       counts(entry) &&
-      allows(entry) &&
+      this.#allows(entry) &&
       this.#takesPackets(entry);
     return this.#context.members.sample(limit, isAdded);
   }
@@ -174,11 +175,11 @@ export class GossipTargets {
    */
   lastReachable(): readonly MemberEntry[] {
     const { config, members } = this.#context;
-    const { allows } = this.#router.route();
     const reachable: MemberEntry[] = [];
     let failing = 0;
     for (const entry of members.all()) {
-      if (entry === this.#membership.ownEntry || isGone(entry.state) || !allows(entry)) continue;
+      if (entry === this.#membership.ownEntry || isGone(entry.state) || !this.#allows(entry))
+        continue;
       if (!this.#takesPackets(entry)) failing += 1;
       else if (reachable.push(entry) > config.gossipNodes) return [];
     }
@@ -227,12 +228,12 @@ export class GossipTargets {
    * target is a responsive member to which a connection is already open. Empty if `targets` includes such a member.
    * G-78
    */
-  #connectedRelay(targets: readonly MemberEntry[], allows: Filter): readonly MemberEntry[] {
+  #connectedRelay(targets: readonly MemberEntry[]): readonly MemberEntry[] {
     const { verifier, self, members, heardAt, liveness } = this.#context;
     if (!verifier.isNeeded(self.address)) return [];
     const isQuick: Filter = (entry) =>
       entry.state === 'alive' &&
-      allows(entry) &&
+      this.#allows(entry) &&
       heardAt(entry.identity) !== undefined &&
       liveness(entry.identity) === undefined;
     return targets.some(isQuick) ? [] : members.sample(1, isQuick);
