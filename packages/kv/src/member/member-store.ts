@@ -70,11 +70,11 @@ export function memberStore(options: AllKvOptions, member: StoreMember): KvStore
     // Hooks that decide what is sent, and when.
     members: () => member.memberlist?.memberCount ?? 1,
     onQueued: (isRelay) => member.memberlist?.wakeGossip({ isRelay }),
-    isCarried: (publication) => {
+    partToBroadcast: (publication) => {
       member.sync.amongGo.onChange(publication);
-      return member.sync.vectors.carry(publication) || member.delegate.isInFirstCopy;
+      const rest = member.sync.vectors.carry(publication);
+      return member.delegate.isInFirstCopy ? undefined : rest;
     },
-    partToBroadcast: (publication) => member.sync.vectors.uncarriedPart(publication),
 
     // Hooks that decide what is not sent, above all by an observer.
     isWithheld: (key, { value, codecId }) =>
