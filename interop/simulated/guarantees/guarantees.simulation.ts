@@ -36,6 +36,7 @@ const REGRESSIONS = [
   9_140_088, // the same after two restarts
   1_798_874_078, // the only peer of a newcomer hangs
   1_799_182_362, // only one member accepts connections, and all others can still send to it
+  1_799_404_441, // two of 21 members accept connections, so the others get no answer to their vectors
   1_799_404_610, // members close without leaving, and their processes end 2 s later
 ];
 const SEEDS = new Set([

@@ -27,6 +27,12 @@ const FORWARD_DELAYS = 1.5;
 const REMEMBER_DELAYS = 6;
 /** The most peers that one round contacts. */
 const MAX_FAN_OUT = 16;
+/**
+ * After this many passes over the peers in which no vector has arrived, each further pass starts with a fan-out of 1.
+ * Such a member is probably unreachable but may still be able to send, and would flood the reachable peers. Fewer passes
+ * can miss the only other survivor of a mass failure, if packets are lost or deaths reshuffle the peers.
+ */
+const MAX_SILENT_PASSES = 3;
 /** The most items that one request asks for. */
 export const MAX_WANTED = 64;
 const REQUEST_INTERVAL_MS = 300;
@@ -65,6 +71,8 @@ export class VectorGossiper implements Disposable {
    * would look like failed peers, and make each round contact more of them.
    */
   #answers = 1;
+  /** How many passes over the peers the rounds have made since a vector last arrived, with the fraction of a pass. */
+  #silentPasses = 0;
   /**
    * The member to ask for whole ring entries that this member lacks: the last one whose vector said that it can supply
    * them. The sender of the latest vector may not be able to, because it is an observer or lacks the codec.
@@ -104,6 +112,7 @@ export class VectorGossiper implements Disposable {
   /** @param sender undefined if this member does not know the sender yet */
   onVector(message: VectorMessage, sender: Member | undefined): void {
     const { range } = message;
+    this.#silentPasses = 0;
     if (this.#writer === undefined) this.#pace = bounded(message);
     if (message.hasItems) this.#supplier = sender ?? this.#supplier;
     const news = this.table.merge(message.heartbeats, this.#now);
@@ -174,6 +183,11 @@ export class VectorGossiper implements Disposable {
     if (peers.length === 0) return peers;
     const perAnswer = this.#answers === 0 ? 2 * this.#fanOut : this.#fanOut / this.#answers;
     this.#fanOut = Math.min(Math.ceil(perAnswer), MAX_FAN_OUT, peers.length);
+    if (this.#silentPasses >= MAX_SILENT_PASSES) {
+      this.#fanOut = 1;
+      this.#silentPasses = MAX_SILENT_PASSES - 1;
+    }
+    this.#silentPasses += this.#fanOut / peers.length;
     this.#answers = 0;
     return Array.from({ length: this.#fanOut }, () => peers[this.#turn++ % peers.length] as Member);
   }

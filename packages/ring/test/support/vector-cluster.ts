@@ -64,14 +64,14 @@ export function vectorCluster(seed = 1, options = {}) {
     }
   }
 
-  /** Bytes per second and member, and the age of the oldest heartbeat that any of `members` has of another. */
-  async function measure(ms, members = all) {
+  /** Bytes per second and member, and the age of the oldest heartbeat that any of `readers` has of any of `members`. */
+  async function measure(ms, members = all, readers = members) {
     const bytes = () => network.totalTraffic().sentBytes + network.totalTraffic().streamBytes;
     const before = bytes();
     const instances = members.filter(({ ring }) => ring?.lifecycler);
     let ageMs = 0;
     for (const end = runtime.now + ms; runtime.now < end; await runtime.runFor(100)) {
-      for (const ring of members.flatMap(({ kv }) => kv.entry(KEY)?.value ?? [])) {
+      for (const ring of readers.flatMap(({ kv }) => kv.entry(KEY)?.value ?? [])) {
         for (const { name, node } of instances)
           ageMs = Math.max(ageMs, node.clock.unixMs() - ring.get(name).heartbeatUnixS * 1000);
       }
