@@ -38,6 +38,7 @@ const REGRESSIONS = [
   1_799_182_362, // only one member accepts connections, and all others can still send to it
   1_799_404_441, // two of 21 members accept connections, so the others get no answer to their vectors
   1_799_404_610, // members close without leaving, and their processes end 2 s later
+  1_799_415_070, // a handover is the first use of a connection that went silent 3 s earlier
 ];
 const SEEDS = new Set([
   ...Array.from({ length: 16 }, (_, at) => at + 1),

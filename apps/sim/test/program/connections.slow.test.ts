@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { simulate } from '../../src/test/index.ts';
+import { internalsOf } from '../../src/world/program/simulation.ts';
 import { program } from './program.ts';
 
 /** Echoes on port 7, and keeps one connection to each host that it is told to. */
@@ -9,6 +10,7 @@ const ECHO = `
   const [sockets, heard] = [new Map(), []];
   createServer((socket) => socket.on('error', () => {}).on('data', (bytes) => heard.push(String(bytes)) && socket.write(bytes))).listen(7);
   export const received = () => heard.splice(0);
+  export const close = (name) => void sockets.get(name).destroy();
   export function ask(host, name) {
     if (!sockets.has(name)) sockets.set(name, connect(7, host));
     const socket = sockets.get(name);
@@ -42,6 +44,18 @@ test.each([
     expect(await a.call('ask', b.address, 'new')).toBe('answered');
   },
 );
+
+test('two replicas have a silent connection from its silencing until it is closed', async () => {
+  const { sim, a, b } = await pair();
+  const isSilent = () => internalsOf(sim).world.network.hasSilentConnection('node-1', 'node-0');
+  expect(isSilent()).toBe(false);
+  sim.silenceConnections(a, { direction: 'send' });
+  await a.call('ask', b.address, 'new');
+  await sim.advance('1m');
+  expect(isSilent()).toBe(true);
+  await a.call('close', 'old');
+  expect(isSilent()).toBe(false);
+});
 
 test.each([
   ['drop', 'silent', 'silent'],

@@ -54,8 +54,8 @@ export class Network {
   readonly #addresses = new Set<string>();
   readonly #rules = new Set<Rule>();
   readonly #silences: Silence[] = [];
-  /** The names at the ends of each connection that neither end has closed. */
-  readonly #open = new Set<readonly [string, string]>();
+  /** The names at the ends of each connection that neither end has closed, and which of its directions are silent. */
+  readonly #open = new Map<readonly [string, string], Silence>();
   readonly #sharingLoopback = new WeakSet<SimProcess>();
   readonly #everListened = new Set<number>();
   #portCount = 0;
@@ -118,7 +118,17 @@ export class Network {
 
   /** The names at the ends of each open connection. */
   get connections(): readonly (readonly [string, string])[] {
-    return [...this.#open];
+    return [...this.#open.keys()];
+  }
+
+  /** Whether a connection between the two is silent in some direction, and still open. */
+  hasSilentConnection(one: string, other: string): boolean {
+    return [...this.#open].some(
+      ([ends, isSilent]) =>
+        ends.includes(one) &&
+        ends.includes(other) &&
+        (isSilent(one, other) || isSilent(other, one)),
+    );
   }
 
   /** Silences open connections for good, as when a NAT forgets them. Later ones work. */
@@ -193,12 +203,12 @@ export class Network {
     const silences = this.#silences;
     const earlier = silences.length;
     const ends = [owner.name, listener.owner.name] as const;
-    this.#open.add(ends);
+    const isSilent: Silence = (sender, receiver) =>
+      silences.some((silence, at) => at >= earlier && silence(sender, receiver));
+    this.#open.set(ends, isSilent);
     const pathOf = (sender: string, receiver: string): Path => ({
       linkState: () =>
-        silences.some((isSilent, at) => at >= earlier && isSilent(sender, receiver))
-          ? 'drop'
-          : this.linkState(owner.name, listener.owner.name),
+        isSilent(sender, receiver) ? 'drop' : this.linkState(owner.name, listener.owner.name),
       latencyMs: () => this.#latencyMs(),
       onClose: () => this.#open.delete(ends),
     });

@@ -125,6 +125,11 @@ export class Connectivity {
     return this.#now < silencedAt + RESEND_MS;
   }
 
+  /** Whether the two still have a silent connection. Members notice one only when they use it, which can be much later. */
+  hasSilentConnection(a: Observed, b: Observed): boolean {
+    return a !== b && this.#world.network.hasSilentConnection(a.owner.name, b.owner.name);
+  }
+
   /** The time since a process has started. */
   ageMs({ lifetime }: Observed): number {
     return this.#now - lifetime.startMs;

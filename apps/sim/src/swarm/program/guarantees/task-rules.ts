@@ -139,7 +139,6 @@ function hasFault({ workers, crashed }: TaskGroup, network: Connectivity): boole
   return isFailingOver || !isWhole || !network.isCalm || network.hasSteppedHeartbeats;
 }
 
-/** A member that has closed without leaving stays listed, and is silent. So is one whose connections are being replaced. */
 function gapOf(
   key: string,
   limitMs: number,
@@ -149,14 +148,21 @@ function gapOf(
   const delayed = workers.find(
     ({ member, waiting }) =>
       waiting.has(key) &&
-      network.processes.some(
-        (other) => lists(member, other) && (hasClosed(other) || network.isResending(member, other)),
-      ),
+      network.processes.some((other) => lists(member, other) && isSilent(other, member, network)),
   );
   if (delayed === undefined) return wrong(`${key} had no task`, limitMs);
   // The owner is part of the text, so that a further move starts the time anew.
   const text = `${key} had no task while ${delayed.id} waited for a silent member`;
   return { ...wrong(text, limitMs + SILENCE_MS), isNew: isAwaitedAgain(key, [delayed]) };
+}
+
+/** A member that has closed without leaving is silent, and so is one whose connections are silent or being replaced. */
+function isSilent(member: Observed, asker: Observed, network: Connectivity): boolean {
+  return (
+    hasClosed(member) ||
+    network.isResending(asker, member) ||
+    network.hasSilentConnection(asker, member)
+  );
 }
 
 /** A process can outlive its member by seconds, while its last packets to lost machines time out. */
