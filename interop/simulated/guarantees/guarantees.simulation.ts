@@ -39,6 +39,8 @@ const REGRESSIONS = [
   1_799_404_441, // two of 21 members accept connections, so the others get no answer to their vectors
   1_799_404_610, // members close without leaving, and their processes end 2 s later
   1_799_415_070, // a handover is the first use of a connection that went silent 3 s earlier
+  1_799_416_480, // a newcomer lacks an entry that only its unreachable instance and an observer have
+  1_799_416_699, // an observer has dropped the entry of an unreachable instance
 ];
 const SEEDS = new Set([
   ...Array.from({ length: 16 }, (_, at) => at + 1),

@@ -44,8 +44,9 @@ export interface HeartbeatWriter {
   readonly maxDelayMs: number;
   hasEnded(): boolean;
   /**
-   * Whether another process has recently written the same item. Each heartbeat then carries the whole item, because a vector
-   * only updates the timestamp of a copy with the same content.
+   * Whether each heartbeat must carry the whole item. A vector only updates the timestamp of a copy with the same content,
+   * and leaves it to the other members to request the item. That is not enough while another process writes the same
+   * item, or while no request can reach this member.
    */
-  isContested?(): boolean;
+  needsWholeItem?(): boolean;
 }

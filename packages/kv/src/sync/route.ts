@@ -24,10 +24,9 @@ export interface RingChange {
   isHeartbeat(): boolean;
   /**
    * Undefined if this member gossips no heartbeat vectors for the ring. `hasWriter`: vectors carry heartbeats that this
-   * member writes. `isContested`: another process has recently written the same entry, so each heartbeat is sent
-   * directly as a whole entry.
+   * member writes. `needsWholeItem`: each of those heartbeats is sent directly as a whole entry.
    */
-  readonly vectors: { readonly hasWriter: boolean; readonly isContested: boolean } | undefined;
+  readonly vectors: { readonly hasWriter: boolean; readonly needsWholeItem: boolean } | undefined;
   /** Whether a program on this member writes to the ring. */
   readonly isWrittenHere: boolean;
   /** Whether this member answers requests for missing items, which an observer does not. */
@@ -40,7 +39,7 @@ export function routeOf(change: RingChange): Route {
   switch (via) {
     case 'cas':
       if (!(isListable && vectors?.hasWriter)) return 'both';
-      return change.isHeartbeat() && !vectors.isContested ? 'none' : 'direct';
+      return change.isHeartbeat() && !vectors.needsWholeItem ? 'none' : 'direct';
     case 'gossip':
       // The change came as a broadcast, so its author relies on gossip to reach everybody, and this member must relay
       // it.

@@ -94,8 +94,8 @@ export class VectorGossiper implements Disposable {
     return this.#writer !== undefined;
   }
 
-  get isContested(): boolean {
-    return this.#writer?.isContested?.() === true;
+  get needsWholeItem(): boolean {
+    return this.#writer?.needsWholeItem?.() === true;
   }
 
   setWriter(writer: HeartbeatWriter): void {
