@@ -45,7 +45,10 @@ export function routeOf(change: RingChange): Route {
       // it.
       return 'broadcast';
     case 'direct':
-      return vectors && isListable && change.canRepair ? 'none' : 'broadcast';
+      // A member that cannot supply the change on request relays it, unless vectors carry all that has changed.
+      return vectors && isListable && (change.canRepair || change.isHeartbeat())
+        ? 'none'
+        : 'broadcast';
     case 'push_pull':
       // This member has just copied the ring for the first time. The others have it already, so there is nothing to
       // pass on.
