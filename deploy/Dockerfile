@@ -1,7 +1,7 @@
 # From the root of the repository:
-#   docker build --file deploy/Dockerfile --tag ml-server:0.11.0 --build-arg ML_BUILD_REVISION=$(git rev-parse --short=12 HEAD) .
+#   docker build --file deploy/Dockerfile --tag ml-server:0.12.0 --build-arg ML_BUILD_REVISION=$(git rev-parse --short=12 HEAD) .
 # A server with -values.file-path needs ML_CLUSTER_SECRET, and clients at a published port -server.admin-token-file.
-# For the simulator, add --target sim and use the tag ml-sim:0.11.0. No registry has these images: push them to your own.
+# For the simulator, add --target sim and use the tag ml-sim:0.12.0. No registry has these images: push them to your own.
 FROM node:26-bookworm-slim AS base
 # The kernel drops a signal for process 1 until it has a handler. Under tini, Node is an ordinary process.
 RUN apt-get update && apt-get install --yes --no-install-recommends tini && rm -rf /var/lib/apt/lists/*

@@ -5,7 +5,7 @@
 name: ml-server
 
 x-server: &server # Build it first, as the first lines of the Dockerfile say.
-  image: ml-server:0.11.0
+  image: ml-server:0.12.0
   command:
     - -memberlist.join=ml-server-0:7946,ml-server-1:7946,ml-server-2:7946
     - -memberlist.cluster-label=ml-server

@@ -29,7 +29,7 @@ spec:
       containers:
         - name: swarm
           # Built from deploy/Dockerfile with --target sim. Put your registry in front.
-          image: ml-sim:0.11.0
+          image: ml-sim:0.12.0
           # $(JOB_COMPLETION_INDEX) is set by Kubernetes, from 0.
           args:
             - swarm

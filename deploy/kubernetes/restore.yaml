@@ -22,7 +22,7 @@ spec:
       containers:
         - name: restore
           # Built from deploy/Dockerfile. Put your registry in front.
-          image: ml-server:0.11.0
+          image: ml-server:0.12.0
           workingDir: /backups
           command: [tini, "-g", "--", sh, "-ec"]
           args:
