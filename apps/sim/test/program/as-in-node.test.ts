@@ -105,6 +105,40 @@ const CASES: Record<string, readonly [string, unknown]> = {
     return [await codeOf('no gzip'), await codeOf(zlib.gzipSync('x').subarray(0, 12))];`,
     ['Z_DATA_ERROR', 'Z_BUF_ERROR'],
   ],
+  'Intl formats the objects of Temporal': [
+    `const format = new Intl.DateTimeFormat('en-US', { timeZone: 'UTC' });
+    const day = Temporal.PlainDate.from('2027-01-08');
+    const next = day.add({ days: 1 });
+    return [
+      ...[day, day.toPlainDateTime(), day.toZonedDateTime('UTC').toInstant()].flatMap((one) => [
+        format.format(one),
+        format.formatToParts(one).map(({ value }) => value).join(''),
+      ]),
+      day.toLocaleString('en-US'),
+      format.formatRangeToParts(day, next).filter(({ type }) => type === 'day').length,
+    ];`,
+    [...Array.from({ length: 7 }, () => '1/8/2027'), 2],
+  ],
+  'a UUID of version 7 begins with the time': [
+    `const { randomUUIDv7 } = await import('node:crypto');
+    const before = Date.now();
+    const ids = [randomUUIDv7(), crypto.randomUUIDv7()];
+    const timeOf = (id) => Number.parseInt(id.slice(0, 13).replace('-', ''), 16);
+    return [
+      ids.every((id) => /^[0-9a-f]{8}-[0-9a-f]{4}-7[0-9a-f]{3}-[89ab][0-9a-f]{3}-[0-9a-f]{12}$/.test(id)),
+      ids.every((id) => timeOf(id) >= before && timeOf(id) <= Date.now()),
+      ids[0] !== ids[1],
+    ];`,
+    [true, true, true],
+  ],
+  'a BroadcastChannel can be opened and closed': [
+    `const threads = await import('node:worker_threads');
+    const channel = new threads.BroadcastChannel('metrics').unref();
+    channel.addEventListener('message', () => {});
+    channel.close();
+    return [channel.name, channel instanceof BroadcastChannel];`,
+    ['metrics', true],
+  ],
 };
 
 test.each(Object.entries(CASES))('%s, simulated as in Node', async (_, [body, expected]) => {

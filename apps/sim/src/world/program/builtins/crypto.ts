@@ -39,9 +39,10 @@ export function cryptoModule(host: Host): Exports {
       const result = Reflect.apply(make, null, args.slice(0, -1));
       return owner.complete(afterMs, () => callback(null, result));
     };
-  const numbers = randomNumbers(random, either);
-  const { randomUUID, getRandomValues } = numbers;
-  const webcrypto = { subtle: seededSubtle(owner, random, unseeded), randomUUID, getRandomValues };
+  const numbers = randomNumbers(random, either, owner.unixMs);
+  const { randomUUID, randomUUIDv7, getRandomValues } = numbers;
+  const subtle = seededSubtle(owner, random, unseeded);
+  const webcrypto = { subtle, randomUUID, randomUUIDv7, getRandomValues };
   const inPool = pooled(
     owner,
     realCrypto,
@@ -59,7 +60,11 @@ export function cryptoModule(host: Host): Exports {
   };
 }
 
-function randomNumbers(random: Random, either: Either) {
+function randomNumbers(random: Random, either: Either, unixMs: () => number) {
+  const hex = (bytes: number): string => Buffer.from(random.bytes(bytes)).toString('hex');
+  /** Inserts the version and the variant into 30 hexadecimal digits. */
+  const uuid = (digits: string, version: number): string =>
+    digits.replace(/(.{8})(.{4})(.{3})(.{3})/, `$1-$2-${version}$3-8$4-`);
   const fill = <View extends ArrayBufferView | ArrayBuffer>(
     view: View,
     offset = 0,
@@ -80,10 +85,9 @@ function randomNumbers(random: Random, either: Either) {
       randomFillSync: fill,
     },
     getRandomValues: (view: Uint8Array) => fill(view),
-    randomUUID: (): string =>
-      Buffer.from(random.bytes(15))
-        .toString('hex')
-        .replace(/(.{8})(.{4})(.{3})(.{3})/, '$1-$2-4$3-8$4-'),
+    randomUUID: (): string => uuid(hex(15), 4),
+    randomUUIDv7: (): string =>
+      uuid(Math.floor(unixMs()).toString(16).padStart(12, '0') + hex(9), 7),
     randomInt: either((first: number, second?: number) => {
       const [min, max] = second === undefined ? [0, first] : [first, second];
       return min + Math.floor(random.float() * (max - min));
