@@ -62,11 +62,11 @@ describe('every option of the reference', () => {
     });
   });
 
-  test('is in the memberlist block, with the 14 that dskit has added since', () => {
+  test('is in the memberlist block, with the 15 that dskit has added since', () => {
     const block = [...ours.values()].filter(
       ({ flag, yamlPath }) =>
         flag?.startsWith('memberlist.') || yamlPath?.startsWith('memberlist.'),
     );
-    expect(block).toHaveLength(43 + 14);
+    expect(block).toHaveLength(43 + 15);
   });
 });

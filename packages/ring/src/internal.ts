@@ -5,3 +5,5 @@ export { MAX_HEARTBEAT_AHEAD_MS } from './lookup/freshness.ts';
 export { adaptiveQuorumStrategy } from './lookup/replication-strategy.ts';
 export { createRingCodec, DEFAULT_MAX_INSTANCES } from './model/codec.ts';
 export { crashedUnixSOf, FORGOTTEN_ADDR } from './model/dropped.ts';
+export { horizonAt } from './model/horizon.ts';
+export { createPartitionRingCodec } from './partition/codec.ts';

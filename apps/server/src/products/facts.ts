@@ -135,8 +135,8 @@ export interface RingFacts {
   readonly lifecyclePlaces?: Readonly<Record<string, Place>>;
   /** With `num_tokens: 0`, an instance uses the basic lifecycler. */
   readonly allowsNoTokens?: boolean;
-  /** A process is unready while the ring of this component has no healthy instance. */
-  readonly readyWith?: string | undefined;
+  /** A process is unready while the ring of one of these components has no healthy instance. */
+  readonly readyWith?: readonly string[] | undefined;
   /** Absent: no write and no query depends on it. */
   readonly needs?: Needs | undefined;
   /** A write tries one instance after another, and works while any is healthy. */

@@ -78,6 +78,8 @@ export interface Product {
   readonly lookupMs: Readonly<Record<string, number>>;
   /** Whether its members find each other through a Kubernetes Service. */
   readonly joinsService: boolean;
+  /** Whether its merges ignore ring entries that are dated over ten minutes ahead, as from Pyroscope 2.5 on. R-96 */
+  readonly ignoresFutureEntries: boolean;
   readonly http: HttpEndpoint;
   readonly gossip: GossipSettings;
 }
@@ -111,6 +113,8 @@ export function productOf(facts: ProductFacts, given: readonly ProductSettings[]
     joinsService: [...settings.below({ yaml: 'memberlist.join_members' }).values()].some(
       (address) => /\.svc\b/.test(address),
     ),
+    // dskit got this setting at about the same time as that rule.
+    ignoresFutureEntries: settings.has('memberlist.local_state_cache_enabled'),
     http: httpOf(facts, settings),
     gossip: gossipOf(facts, settings),
   };

@@ -26,7 +26,7 @@ export const METASTORE_MIN_READY: Place = {
   flag: 'metastore.min-ready-duration',
 };
 
-/** As read in Pyroscope v1.18.0 and 2. */
+/** As read in Pyroscope v1.18.0 and 2, up to v2.5.1. */
 export const pyroscope: ProductFacts = {
   name: 'pyroscope',
   title: 'Pyroscope',
@@ -86,7 +86,10 @@ export const pyroscope: ProductFacts = {
         ...DISTRIBUTORS,
         hasHttpAddress: true,
         // From v2.1 on.
-        readyWith: path === 'segment-writer' ? path : undefined,
+        readyWith: path && [
+          ...(shares.ingesters > 0 ? ['ingester'] : []),
+          ...(shares.segmentWriters > 0 ? ['segment-writer'] : []),
+        ],
       }),
       ring(
         'store-gateway',

@@ -24,6 +24,9 @@ const OF_REAL_HOSTS: readonly (readonly [path: RegExp, reason: string])[] = [
 /** These change nothing that members do, real or simulated. */
 const OF_PAGES = /^(server\.(?!http_listen_port$)|metrics\.)/;
 
+/** `ml-server` accepts this setting of Pyroscope, and does not read it. */
+const WITHOUT_EFFECT = 'memberlist.local_state_cache_enabled';
+
 /** Only the model of a Grafana product has dskit's pool of writers. */
 const OF_WRITER_POOL =
   /^memberlist\.(packet_(dial|write)_timeout|max_concurrent_writes|acquire_writer_timeout)$/;
@@ -58,6 +61,8 @@ export function unsimulatedOptions(
           path,
           message: 'this changes nothing: a simulated node serves no pages, log or metrics',
         });
+      else if (option === WITHOUT_EFFECT)
+        idle.push({ path, message: 'this changes nothing: ml-server accepts it without effect' });
       else if (scenario.mode === 'membership' && !OF_MEMBERSHIP.test(option))
         idle.push({
           path,

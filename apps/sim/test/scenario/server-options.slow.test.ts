@@ -125,7 +125,9 @@ test.each(['full', 'membership'])('no option of ml-server is ignored in mode %s'
     verdicts.push(`-${option.flag} ${await verdictOn(mode, option)}`);
   expect(verdicts.filter((one) => !/ (works|is refused|is idle)$/.test(one))).toEqual([]);
   const idle = verdicts.filter(
-    (one) => / is idle$/.test(one) && !/^-(server|log|metrics)\./.test(one),
+    (one) =>
+      / is idle$/.test(one) &&
+      !/^-(server\.|log\.|metrics\.|memberlist\.local-state-cache)/.test(one),
   );
   expect(idle.length > 0).toBe(mode === 'membership');
   expect(verdicts).toContain('-memberlist.gossip-nodes works');

@@ -149,12 +149,16 @@ export function isHeartbeatFresh(
 /**
  * Whether a merge replaces our entry by one with this heartbeat and state: when the heartbeat is newer, or when it is
  * the same and the instance has left. An entry that we do not have counts as one with heartbeat 0. R-10
+ * @param horizonUnixS see `HorizonOption`. R-96
  */
 export function isReplaced(
   own: InstanceDesc | undefined,
   incoming: Pick<InstanceFields, 'heartbeatUnixS' | 'stateCode'>,
+  horizonUnixS: number = Number.POSITIVE_INFINITY,
 ): boolean {
   const ownUnixS = own?.heartbeatUnixS ?? 0;
+  if (incoming.heartbeatUnixS > horizonUnixS) return false;
+  if (ownUnixS > horizonUnixS) return true;
   if (incoming.heartbeatUnixS !== ownUnixS) return incoming.heartbeatUnixS > ownUnixS;
   return incoming.stateCode === STATE_CODES.LEFT && own?.isLeft !== true;
 }

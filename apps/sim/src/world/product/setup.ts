@@ -39,8 +39,8 @@ export interface Membership {
   readonly lifecycle: Lifecycle;
   /** The zone that the configuration names. Undefined if the ring has no zones. */
   readonly zone: string | undefined;
-  /** The process is unready while this ring has no healthy instance. */
-  readonly readyWith: KnownRing | undefined;
+  /** The process is unready while one of these rings has no healthy instance. */
+  readonly readyWith: readonly KnownRing[];
 }
 
 /** A component without a ring, of which requests need one process or a quorum. */
@@ -120,7 +120,7 @@ export function setupOf(
       ring: known(ring),
       lifecycle: lifecycleOf(ring.facts, settings),
       zone: zoneOf(ring, settings),
-      readyWith: gossiped.map(known).find(({ name }) => name === ring.facts.readyWith),
+      readyWith: gossiped.map(known).filter(({ name }) => ring.facts.readyWith?.includes(name)),
     })),
     dependencies: dependenciesOf(product),
     service: isBehindService ? { metastoreMs: metastoreMsOf(components, settings) } : undefined,
