@@ -4,7 +4,7 @@ description: >-
   processes.
 pain: Nobody can say how long a change takes to reach all nodes.
 nodes: 5
-duration: 22s
+duration: 37s
 network:
   latency: { distribution: uniform, min: 5ms, max: 15ms }
 config:
@@ -14,8 +14,8 @@ config:
 # Not a simple fraction of the gossip interval, so that writes happen at every phase of the gossip rounds.
 workload:
   every: 137ms
-  from: 8s
-  until: 18s
+  from: 23s
+  until: 33s
 assert:
   - all views equal
   - lookups agree

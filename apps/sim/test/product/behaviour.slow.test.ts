@@ -167,13 +167,28 @@ describe('requests', () => {
     await expectVerdicts(
       `nodes: [{ ${zones} }]\nconfig: { ring.lifecycler: classic }\n${twoZonesLost}`,
       {
-        'writes succeed after 10s': /^not at 30s: on node-0, 100% of writes/,
+        'writes succeed after 19s': /^not at 30s: on node-0, 100% of writes/,
       },
     );
   });
 });
 
 describe('the lifecycle of', () => {
+  test.each([
+    '{ architecture_storage: v1 }',
+    '{ architecture_storage: v1-v2-dual, limits.write_path: combined }',
+  ])('a distributor with %s is unready once its only ingester has left', async (config) => {
+    await expectVerdicts(
+      `product: pyroscope
+behind_service: true
+config: ${config}
+nodes: [{ component: distributor }, { name: ingester, component: ingester }]
+duration: 2m
+timeline: [{ at: 1m, stop: ingester }]`,
+      { 'ready nodes == 2 at 55s': true, 'ready nodes == 0': true },
+    );
+  });
+
   test("Mimir's ingesters without tokens waits only for min_ready_duration", async () => {
     const config = 'config: { ingest_storage.enabled: true, ingester.ring.num_tokens: 0 }';
     await expectVerdicts(

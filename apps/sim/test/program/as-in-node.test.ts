@@ -106,7 +106,7 @@ const CASES: Record<string, readonly [string, unknown]> = {
     ['Z_DATA_ERROR', 'Z_BUF_ERROR'],
   ],
   'Intl formats the objects of Temporal': [
-    `const format = new Intl.DateTimeFormat('en-US', { timeZone: 'UTC' });
+    `const format = new Intl.DateTimeFormat('en-US', { timeZone: 'UTC', year: 'numeric', month: 'numeric', day: 'numeric' });
     const day = Temporal.PlainDate.from('2027-01-08');
     const next = day.add({ days: 1 });
     return [
@@ -122,7 +122,7 @@ const CASES: Record<string, readonly [string, unknown]> = {
   'a UUID of version 7 begins with the time': [
     `const { randomUUIDv7 } = await import('node:crypto');
     const before = Date.now();
-    const ids = [randomUUIDv7(), crypto.randomUUIDv7()];
+    const ids = [randomUUIDv7(), randomUUIDv7()];
     const timeOf = (id) => Number.parseInt(id.slice(0, 13).replace('-', ''), 16);
     return [
       ids.every((id) => /^[0-9a-f]{8}-[0-9a-f]{4}-7[0-9a-f]{3}-[89ab][0-9a-f]{3}-[0-9a-f]{12}$/.test(id)),

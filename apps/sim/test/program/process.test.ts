@@ -38,7 +38,7 @@ describe('a replica', () => {
     const file = program(`import { pbkdf2, randomBytes, randomInt } from 'node:crypto';
       const digest = await crypto.subtle.digest('SHA-256', randomBytes(8));
       pbkdf2('a', 'b', 2000, 4, 'sha1', () => console.log(Date.now(), new Uint8Array(digest)[0]));
-      console.log(Math.random(), crypto.randomUUID(), crypto.randomUUIDv7(), randomInt(1e9));`);
+      console.log(Math.random(), crypto.randomUUID(), randomUUIDv7(), randomInt(1e9));`);
     const [first, again, other] = await Promise.all(
       [1, 1, 2].map(async (seed) => (await simulate({ program: file, seed })).record()),
     );

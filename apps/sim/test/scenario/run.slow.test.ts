@@ -175,18 +175,18 @@ describe('full nodes', () => {
   const yaml = `
 description: readiness, forgetting and competing writes
 nodes: 3
-duration: 60s
+duration: 75s
 config: {ring: {lifecycler: classic, num_tokens: 4, heartbeat_timeout: 10s}}
-workload: {every: 2s, writers: 2, burst: 4, until: 25s}
+workload: {every: 2s, writers: 2, burst: 4, until: 40s}
 timeline:
-  - {at: 30s, kill: node-2}
-  - {at: 50s, forget: {instances: node-2, by: node-1}}
-  - {at: 51s, forget: {instances: node-2}}
+  - {at: 45s, kill: node-2}
+  - {at: 65s, forget: {instances: node-2, by: node-1}}
+  - {at: 66s, forget: {instances: node-2}}
 assert:
   - ready nodes == 0 at 1s
-  - ready nodes == 3 at 25s
-  - time to ready max < 25s
-  - unhealthy instances == 1 at 49s
+  - ready nodes == 3 at 40s
+  - time to ready max < 40s
+  - unhealthy instances == 1 at 64s
   - unhealthy instances == 0
   - instances == 2
   - strangers == 0

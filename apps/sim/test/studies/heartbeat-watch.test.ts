@@ -8,9 +8,9 @@ const CONFIG = {
 
 test('counts a heartbeat once for each other node, and its age until the next one', async () => {
   await using cluster = SimCluster.create({ seed: 1, nodes: 4, config: CONFIG });
-  using watch = new HeartbeatWatch(cluster, { fromMs: 10_000, untilMs: 30_000 });
+  using watch = new HeartbeatWatch(cluster, { fromMs: 25_000, untilMs: 45_000 });
   cluster.start();
-  await cluster.runFor(35_000);
+  await cluster.runFor(50_000);
   const { heartbeats, propagation, missing, late, oldestMs, rates } = watch.finish();
   expect(heartbeats).toBe(4 * 4);
   expect(propagation.count).toBe(heartbeats * 3);
@@ -25,9 +25,9 @@ test('counts a heartbeat once for each other node, and its age until the next on
 
 test('counts heartbeats that have not arrived yet with their age so far', async () => {
   await using cluster = SimCluster.create({ seed: 1, nodes: 4, config: CONFIG });
-  using watch = new HeartbeatWatch(cluster, { fromMs: 10_000, untilMs: 30_000 });
+  using watch = new HeartbeatWatch(cluster, { fromMs: 25_000, untilMs: 45_000 });
   cluster.start();
-  await cluster.runFor(20_000);
+  await cluster.runFor(35_000);
   cluster.partition(['node-0'], ['node-1', 'node-2', 'node-3']);
   await cluster.runFor(15_000);
   const { heartbeats, propagation, missing, late, oldestMs } = watch.finish();

@@ -12,9 +12,9 @@ import { mlSim } from '../ml-sim.ts';
 
 const SCENARIO = `description: Three servers write now and then.
 nodes: 3
-duration: 20s
+duration: 35s
 config: { ring: { heartbeat_period: 5s, num_tokens: 2 } }
-workload: { every: 500ms, from: 8s, until: 18s }
+workload: { every: 500ms, from: 23s, until: 33s }
 assert: [propagation p99 < 250ms, deaths == 0]
 `;
 
@@ -52,7 +52,7 @@ describe('ml-sim sweep', () => {
 
   test('names the best combination, marks the best values, and leaves out empty columns', async () => {
     const [idle, html] = [join(folder, 'idle.yaml'), join(folder, 'idle.html')];
-    const timeline = 'timeline: [{ at: 5s, for: 1s, block: { from: node-0, to: node-1 } }]';
+    const timeline = 'timeline: [{ at: 20s, for: 1s, block: { from: node-0, to: node-1 } }]';
     writeFileSync(idle, SCENARIO.replace(/workload.*/s, `${timeline}\nassert: [deaths == 0]`));
     const vary = ['--vary', 'memberlist.pull_push_interval=1s,30s', '--workers', '1'];
     const { out } = await mlSim(['sweep', idle, ...vary, '--html', html]);

@@ -71,7 +71,7 @@ describe('full nodes', () => {
     });
     cluster.start();
     await converge(cluster);
-    await cluster.runFor(5000);
+    await cluster.runFor(20_000);
     for (const { ring } of cluster.nodes) {
       expect(ring?.desc.instances.map(({ id, state, zone }) => [id, state, zone])).toEqual([
         ['a', 'ACTIVE', 'z1'],

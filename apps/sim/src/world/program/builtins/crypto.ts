@@ -40,9 +40,8 @@ export function cryptoModule(host: Host): Exports {
       return owner.complete(afterMs, () => callback(null, result));
     };
   const numbers = randomNumbers(random, either, owner.unixMs);
-  const { randomUUID, randomUUIDv7, getRandomValues } = numbers;
-  const subtle = seededSubtle(owner, random, unseeded);
-  const webcrypto = { subtle, randomUUID, randomUUIDv7, getRandomValues };
+  const { randomUUID, getRandomValues } = numbers;
+  const webcrypto = { subtle: seededSubtle(owner, random, unseeded), randomUUID, getRandomValues };
   const inPool = pooled(
     owner,
     realCrypto,
