@@ -85,7 +85,7 @@ function configuredIp({ advertiseAddress, advertisePort }: AdvertiseInput): Uint
       ? 'is not an IP address or a host name'
       : `with port ${advertisePort} cannot be dialled`;
   throw new AdvertiseError(
-    `advertise address ${JSON.stringify(advertiseAddress)} ${fault}; set -memberlist.advertise-addr to an address at which other members reach this one, or leave it out`,
+    `advertise address ${JSON.stringify(advertiseAddress)} ${fault}; set the option advertiseAddress to an address at which other members reach this one, or leave it out`,
   );
 }
 
@@ -112,7 +112,7 @@ function detectIp({ interfaces, bindAddress, seeds = [] }: AdvertiseInput): Uint
     (seeds.every((seed) => isLoopback(seed.ip)) ? seeds[0]?.ip : undefined);
   if (ip !== undefined) return ip;
   throw new AdvertiseError(
-    'this machine has no IP address that other members could dial; set -memberlist.advertise-addr, or set -memberlist.bind-addr to 127.0.0.1 for a cluster on this machine alone',
+    'this machine has no IP address that other members could dial; set the option advertiseAddress, or set the option bindAddresses to 127.0.0.1 for a cluster on this machine alone',
   );
 }
 

@@ -32,11 +32,11 @@ export function bindError(at: Address, cause: Error, protocol?: 'UDP'): BindErro
 function adviceOf(cause: Error): string {
   switch (errorCode(cause)) {
     case 'EADDRINUSE':
-      return 'another process has the port; stop it or set another -memberlist.bind-port';
+      return 'another process has the port; stop it, or set the option bindPort to another';
     case 'EADDRNOTAVAIL':
-      return 'this machine does not have that address; set -memberlist.bind-addr to one that it has';
+      return 'this machine does not have that address; set the option bindAddresses to one that it has';
     case 'EACCES':
-      return 'not permitted; choose a -memberlist.bind-port from 1024 up that the system does not reserve';
+      return 'not permitted; set the option bindPort to a port from 1024 up that the system does not reserve';
     default:
       return cause.message;
   }

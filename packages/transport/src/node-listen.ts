@@ -84,17 +84,12 @@ const TLS_OPTIONS: Readonly<Record<keyof ClusterTls, true>> = {
 /** Without the option `port`, the member takes the first of these ports that is free. */
 const DEFAULT_PORTS: readonly number[] = Array.from({ length: 100 }, (_, at) => 7946 + at);
 
-/** Errors of the transport name the flags of ml-server. These are the options that they mean. */
-const OPTION_OF_FLAG: ReadonlyMap<string, string> = new Map([
-  ['-memberlist.bind-port', 'port'],
-  ['-memberlist.bind-addr', 'host'],
-  ['-memberlist.advertise-addr', 'advertise'],
-  ['-memberlist.tls-cert-path', 'tls.certPath'],
-  ['-memberlist.tls-key-path', 'tls.keyPath'],
-  ['-memberlist.tls-ca-path', 'tls.caPath'],
-  ['-memberlist.tls-server-name', 'tls.serverName'],
-  ['-cluster.tls-allowed-names', 'tls.allowedNames'],
-]);
+/** Errors of the transport name the options of `createTcpTransport()`. These have other names here. */
+const OWN_NAMES: Readonly<Record<string, string>> = {
+  bindPort: 'port',
+  bindAddresses: 'host',
+  advertiseAddress: 'advertise',
+};
 
 /** What is wrong with these options: `port is the number 70000; use a number from 0 to 65535`. Undefined if nothing is. */
 export function listenFault(options: ListenOptions): string | undefined {
@@ -194,8 +189,8 @@ export async function listen(options: OpenOptions = {}): Promise<ClosableTranspo
       if (!(error instanceof Error)) throw error;
       if (isPortUnavailable(error) && attempt < ports.length - 1) continue;
       error.message = error.message.replace(
-        /-(memberlist|cluster)\.[a-z-]+/g,
-        (flag) => OPTION_OF_FLAG.get(flag) ?? flag,
+        /(?<=the option )\w+/g,
+        (option) => OWN_NAMES[option] ?? option,
       );
       throw error;
     }

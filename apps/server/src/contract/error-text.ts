@@ -1,4 +1,6 @@
-/** The message of an error, followed by the messages of its causes that it does not contain. */
+import { withFlagNames } from './flag-names.ts';
+
+/** The message of an error, followed by the messages of its causes that it does not contain. It names flags, not options. */
 export function errorText(error: unknown): string {
   if (!(error instanceof Error)) return String(error);
   const texts = [error.message];
@@ -10,5 +12,5 @@ export function errorText(error: unknown): string {
     if (!texts.some((text) => text.includes(message))) texts.push(message);
     cause = cause.cause;
   }
-  return texts.join(': ');
+  return withFlagNames(texts.join(': '));
 }

@@ -54,7 +54,9 @@ test('a mistake in the options is named, with the option that was meant', async 
   await expect(join({ ...local, meta: { long: 'x'.repeat(600) } })).rejects.toThrow('at most 512');
   await using first = await joinCluster(local);
   const port = Number(first.address.split(':')[1]);
-  await expect(join({ ...local, port })).rejects.toThrow('stop it or set another port');
+  await expect(join({ ...local, port })).rejects.toThrow(
+    'stop it, or set the option port to another',
+  );
 });
 
 test('an address that can never work is refused at once', async () => {

@@ -9,7 +9,7 @@ const BURST_MS = 1000;
 
 /** What the log says when an address has used up its share. */
 export const CPU_LIMIT_TEXT =
-  'ignoring most messages of an address that took too much CPU time: see -limits.cpu-per-address';
+  'ignoring most messages of an address that took too much CPU time: see the option cpuPercentPerAddress';
 
 /**
  * The CPU time that each address may use. From an address that has used more, only small packets with probes and

@@ -42,7 +42,7 @@ const FAULTS: readonly Rule[] = [
   [
     ({ tombstoneTimeoutMs, gossip }) =>
       tombstoneTimeoutMs > 0 && tombstoneTimeoutMs < gossip.pushPullIntervalMs,
-    'tombstones expire before the next push/pull, so removed entries can come back: set their timeout (tombstoneTimeoutMs, or -memberlist.left-ingesters-timeout) to several push/pull intervals',
+    'tombstones expire before the next push/pull, so removed entries can come back: set the option tombstoneTimeoutMs to several push/pull intervals',
   ],
   [
     ({ gossip }) => gossip.gossipIntervalMs === 0 && gossip.pushPullIntervalMs === 0,

@@ -28,8 +28,7 @@ const MARGIN_AGE_MS = 5000;
  */
 const LONG_PERIOD_MS = 5000;
 const MAX_DUPLICATES = 64;
-const NAMING_HINT =
-  'set the option name or instance.id, under PM2 with NODE_APP_INSTANCE in it; for ml-server, -ring.instance-id';
+const NAMING_HINT = 'set the option instance.id, under PM2 with NODE_APP_INSTANCE in it';
 
 /** Another process with our id. */
 interface Duplicate {

@@ -99,6 +99,6 @@ export async function openTcpTransport(
 function checkBindAddress(host: string): void {
   if (parseIp(host) !== undefined) return;
   throw new BindError(
-    `bind address ${JSON.stringify(host)} is not an IP address or a host name; -memberlist.bind-addr takes no port`,
+    `bind address ${JSON.stringify(host)} is not an IP address or a host name; the option bindAddresses takes no port`,
   );
 }

@@ -72,7 +72,7 @@ function refusals(credentials: Credentials, settings: TlsSettings): readonly Fau
     ...unfitness(cert, cert === leaf ? own : `the CA ${quoted(cert.subject)}`, usages),
   ]);
   if (path === undefined && authorities.length > 0) {
-    const message = `${own} is from ${quoted(leaf.issuer)} and has no chain to a trusted CA; append its intermediate CAs to that file, or add its CA to -memberlist.tls-ca-path`;
+    const message = `${own} is from ${quoted(leaf.issuer)} and has no chain to a trusted CA; append its intermediate CAs to that file, or add its CA to the option tls.caPath`;
     faults.push({ type: 'untrusted', message });
   }
   const missing = missingName(leaf, settings);
@@ -109,13 +109,13 @@ function* unfitness(
 function missingName(leaf: X509Certificate, settings: TlsSettings): string | undefined {
   const { tlsAllowedNames, tlsServerName, tlsInsecureSkipVerify } = settings;
   if (tlsAllowedNames.length > 0 && !tlsAllowedNames.some((name) => hasName(leaf, name))) {
-    return 'a name of -cluster.tls-allowed-names';
+    return 'a name of the option tls.allowedNames';
   }
   if (tlsInsecureSkipVerify) return undefined;
   if (tlsServerName === '') {
-    return hasAnyIp(leaf) ? undefined : 'an IP, which it needs without -memberlist.tls-server-name';
+    return hasAnyIp(leaf) ? undefined : 'an IP, which it needs without the option tls.serverName';
   }
-  return hasName(leaf, tlsServerName) ? undefined : 'the name of -memberlist.tls-server-name';
+  return hasName(leaf, tlsServerName) ? undefined : 'the name of the option tls.serverName';
 }
 
 /** A distinguished name on one line. Node.js gives undefined for an empty one. */

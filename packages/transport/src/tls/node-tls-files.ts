@@ -62,9 +62,9 @@ export function parseCredentials(texts: TlsTexts, config: TlsConfig): Credential
   return { texts, leaf, intermediates, authorities: [...ca.blocks.keys()], damaged, pem };
 }
 
-/** Names a file for an error message, as in `tls/ca.pem (-memberlist.tls-ca-path)`. */
+/** Names a file for an error message, as in `tls/ca.pem (the option tls.caPath)`. */
 export function describeFile(file: TlsFile, config: TlsConfig): string {
-  return `${config[SETTINGS[file]]} (-memberlist.tls-${file}-path)`;
+  return `${config[SETTINGS[file]]} (the option tls.${file}Path)`;
 }
 
 function read(file: TlsFile, config: TlsConfig): string {
@@ -81,7 +81,7 @@ function read(file: TlsFile, config: TlsConfig): string {
     // The error includes neither the option's value nor the cause, which quotes the value: the value may be the private
     // key itself.
     throw new TlsConfigError(
-      `cannot read the file of -memberlist.tls-${file}-path: ${errorCode(cause)}; give the path of a PEM file, not its contents`,
+      `cannot read the file of the option tls.${file}Path: ${errorCode(cause)}; give the path of a PEM file, not its contents`,
     );
   }
 }

@@ -98,7 +98,7 @@ const CIPHER_SUITES: ReadonlyMap<string, string> = new Map([
 export function readTlsPolicy(settings: TlsConfig): TlsPolicy {
   checkKeyPair(settings);
   if (typeof settings.tlsServerName !== 'string') {
-    throw new TlsConfigError('-memberlist.tls-server-name is not a string; give one name');
+    throw new TlsConfigError('the option tls.serverName is not a string; give one name');
   }
   const minVersion = MIN_VERSIONS.get(settings.tlsMinVersion);
   if (minVersion === undefined) {
@@ -145,7 +145,7 @@ export function readAllowedNames(given: unknown): readonly string[] {
   if (entries.every((entry) => typeof entry === 'string'))
     return entries.flatMap((entry) => entry.split(',')).map((name) => name.trim());
   throw new TlsConfigError(
-    '-cluster.tls-allowed-names holds something that is no name; give a list of strings',
+    'the option tls.allowedNames holds something that is no name; give a list of strings',
   );
 }
 

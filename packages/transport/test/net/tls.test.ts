@@ -222,7 +222,7 @@ test('a certificate without TLS is warned of, because messages are sent in plain
   const options = { ...withTls('member'), tlsEnabled: false, runtime: nodeRuntime({ log }) };
   await using _transport = await createTcpTransport({ ...loopback, ...options });
   expect(log.lines).toMatchObject([
-    { level: 'warn', message: expect.stringContaining('set -memberlist.tls-enabled') },
+    { level: 'warn', message: expect.stringContaining('set the option tlsEnabled') },
   ]);
 });
 
