@@ -46,6 +46,30 @@ test.each([
   expect([said('they are lost'), said('may be lost')]).toEqual([isLost, !isLost]);
 });
 
+test.each([0, 50, 400])(
+  'members with values files that stop %i ms apart warn of no loss',
+  async (apartMs) => {
+    const cluster = new TestCluster();
+    const start = (join) => cluster.start({ config: { join }, more: { valuesFile: memoryFile() } });
+    const first = await start([]);
+    await cluster.settle(first.kv.ready());
+    const seeds = [`${first.ip}:${PORT}`];
+    const nodes = [first, await start(seeds), await start(seeds)];
+    for (const { kv } of nodes) {
+      await cluster.settle(kv.values().set(kv.name, true));
+      await cluster.settle(kv.counter('hits').add(1));
+    }
+    await cluster.runtime.runFor(5000);
+    const stops = [];
+    for (const { kv } of nodes) {
+      stops.push(kv.shutdown());
+      await cluster.runtime.runFor(apartMs);
+    }
+    await cluster.settle(Promise.all(stops));
+    expect(cluster.log.lines.filter(({ message }) => message.includes('lost'))).toEqual([]);
+  },
+);
+
 test('a write after leave() says that the store has left', async () => {
   const cluster = new TestCluster();
   const node = await cluster.start();
