@@ -165,7 +165,8 @@ describe('a member that is not ready', () => {
   test('waits a limited time for others when it finds only itself', async () => {
     await using cluster = new SimCluster();
     const lone = cluster.add('a');
-    await cluster.start(5000);
+    void lone.start();
+    await cluster.runtime.runFor(5000);
     expect(await lone.readiness()).toMatch(/^join: the join entries lead to this node only/);
     await cluster.runtime.runFor(20_000);
     expect(await lone.readiness()).toBe('ready');

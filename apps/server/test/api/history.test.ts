@@ -33,7 +33,6 @@ describe('/api/v1/journal', () => {
       expect(late[1]).toMatchObject({ t: from, ring: 'ml', by: '127.0.0.1' });
       expect(await entries(app, '?limit=1')).toEqual(late.slice(0, 1));
       expect(await entries(app, `?to=${from - 1}&id=a`)).toMatchObject([
-        { kind: 'instanceChanged', id: 'a' },
         { kind: 'instanceJoined', id: 'a' },
         { kind: 'joined', id: 'a' },
       ]);

@@ -6,7 +6,7 @@ import { ringTasks } from '../../src/cli/verbs/ring-tasks.ts';
 import { tasksSchema } from '../../src/contract/schema/tasks.ts';
 import { tasksHeadline, tasksVerdict } from '../../src/contract/task-words.ts';
 import { forecastWords } from '../../web/model/what-if.ts';
-import { SimCluster } from '../support/cluster.ts';
+import { COLD_START_MS, SimCluster } from '../support/cluster.ts';
 import { host, pagesOf } from '../support/pages.ts';
 
 const KEYS = Array.from({ length: 24 }, (_, at) => `key-${at}`);
@@ -18,7 +18,7 @@ async function fleet(run, names = ['a', 'b', 'c']) {
   const { runtime, network } = cluster;
   const observer = cluster.add('console', { config: { ring: { mode: 'observer' } } });
   const starting = observer.start();
-  await runtime.runFor(100);
+  await runtime.runFor(COLD_START_MS + 2000);
   const workers = [];
   for (const name of names) {
     const ip = `10.0.1.${workers.length + 1}`;
@@ -224,6 +224,8 @@ test('the forecast says "at least" while a worker is silent, and knows when none
   const { length } = workers[0].tasks.owned;
   network.pause(workers[1].ip);
   expect(await headline()).toBe(`At least ${length} of 24 tasks move to other workers`);
+  // Behind a paused link its timers still run, and would rejoin it.
+  network.kill(workers[1].ip);
   await runtime.runFor(70_000);
   expect(await headline()).toBe('No worker would be left');
   expect((await forecast({ type: 'remove', id: 'x' })).status).toBe(404);

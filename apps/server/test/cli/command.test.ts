@@ -146,7 +146,7 @@ limits:
     if (basic.type !== 'help' || all.type !== 'help') throw new TypeError('no help');
     const count = (text: string) => text.match(/^ {2}-memberlist\./gm)?.length;
     expect(count(basic.text)).toBe(6);
-    expect(count(all.text)).toBe(57);
+    expect(count(all.text)).toBe(58);
     expect(all.text).toContain('[experimental]');
   });
 

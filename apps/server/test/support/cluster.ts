@@ -15,6 +15,9 @@ import { monitorVerdicts } from '../../src/verdicts/monitor.ts';
 import { ClusterWatch } from '../../src/watch/cluster-watch.ts';
 import type { Probes } from '../../src/watch/pod-watch.ts';
 
+/** For how long members that start together wait for a running cluster. */
+export const COLD_START_MS = 15_000;
+
 export class SimMember {
   readonly member: ServerMember;
   readonly watch: ClusterWatch;
@@ -139,10 +142,10 @@ export class SimCluster implements AsyncDisposable {
     );
   }
 
-  /** Starts all members at once and lets `ms` pass. */
+  /** Starts all members at once, and lets `ms` pass after their wait for a running cluster. */
   async start(ms = 10_000): Promise<readonly SimMember[]> {
     const starting = Promise.all(this.members.map((member) => member.start()));
-    await this.runtime.runFor(ms);
+    await this.runtime.runFor(COLD_START_MS + ms);
     await starting;
     return this.members;
   }
