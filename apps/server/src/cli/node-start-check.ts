@@ -7,9 +7,9 @@ import { type Address, parseAddress } from '@ml/transport';
 import { nodeInterfaces } from '@ml/transport/internal/node';
 import type { ServerConfig } from '../config/server-config.ts';
 import type { Diagnosis } from '../doctor/diagnosis.ts';
-import { readAdminTokens } from '../http/admin-token.ts';
 import { baseServer } from '../http/base-server.ts';
 import { listen } from '../http/listen.ts';
+import { openTokenFiles } from '../http/token-file.ts';
 import { instanceAddress } from '../member/instance-address.ts';
 
 /**
@@ -17,8 +17,8 @@ import { instanceAddress } from '../member/instance-address.ts';
  * @throws the error with which the node would end
  */
 export async function rehearseStart(config: ServerConfig, gossipAddress: Address): Promise<void> {
-  const { adminTokenFile, httpListenAddress, httpListenPort, adminListenAddress } = config.server;
-  if (adminTokenFile !== '') await readAdminTokens(adminTokenFile);
+  const { httpListenAddress, httpListenPort, adminListenAddress } = config.server;
+  await openTokenFiles(config.server);
   await tryListening(httpListenAddress, '-server.http-listen-address');
   const admin = parseAddress(adminListenAddress);
   if (admin !== undefined) await tryListening(admin.host, '-server.admin-listen-address');

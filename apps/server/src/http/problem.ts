@@ -12,7 +12,7 @@ export function problemOf(error: Error, status: number): ProblemInit {
   if (error instanceof ProblemError) return error.problem;
   if (errorCode(error) === 'ML_SERVER_ADMIN_TOKEN') {
     const next = 'Restore that file on the node. It is read for each request.';
-    return { status, title: 'The admin token cannot be read', detail: error.message, next };
+    return { status, title: 'A token file cannot be read', detail: error.message, next };
   }
   const isOurs = status >= 500;
   return {

@@ -9,7 +9,7 @@ import { recordingLogger } from '@ml/runtime';
 import { describe, expect, test } from 'vitest';
 import { tlsFixture } from '../../../../packages/transport/test/helpers/options.ts';
 import { serverSection } from '../../src/config/server-config.ts';
-import { readAdminTokens } from '../../src/http/admin-token.ts';
+import { readTokens } from '../../src/http/token-file.ts';
 
 const tls = {
   certPath: tlsFixture('member.pem'),
@@ -77,6 +77,6 @@ test('a random secret in place of its file is not shown', async () => {
     expect(await printing(`-${flag}=${secret}`)).not.toContain(secret);
     expect(await printing(`-${flag}=/run/secrets/one`)).toContain('/run/secrets/one');
   }
-  expect(await outputOf(() => readAdminTokens(secret))).not.toContain(secret);
+  expect(await outputOf(() => readTokens(secret))).not.toContain(secret);
   expect(await joining(joinKv, { tls: { ...tls, keyPath: secret } })).not.toContain(secret);
 });

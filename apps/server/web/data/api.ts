@@ -1,4 +1,5 @@
 import { type Signal, signal } from '@preact/signals';
+import { READ_ONLY_TITLE } from '../../src/contract/read-only.ts';
 import type { Problem } from '../../src/contract/schema/common.ts';
 import { decodeTokens, type TokenTable } from '../../src/verdicts/plan/token-table.ts';
 import { ROOT } from '../root.ts';
@@ -43,9 +44,9 @@ export function isNoAnswer({ status }: Problem): boolean {
   return status === NO_ANSWER.status;
 }
 
-/** Whether the node wants its admin token for a request. */
+/** Whether the node wants a token for a request, or a better one than it got. */
 export function needsToken(problem: Problem | undefined): boolean {
-  return problem?.status === 401;
+  return problem?.status === 401 || problem?.title === READ_ONLY_TITLE;
 }
 
 /** Reads JSON from the API. */

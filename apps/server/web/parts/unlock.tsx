@@ -2,7 +2,7 @@ import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { needsToken, problemIn, unlock } from '../data/api.ts';
 
-/** Asks for the admin token, once the node has refused a read without it. */
+/** Asks for a token, once the node has refused a read without it. */
 export function Unlock({ what }: { readonly what: string }): JSX.Element {
   const [token, setToken] = useState('');
   const [problem, complain] = useState('');
@@ -18,7 +18,7 @@ export function Unlock({ what }: { readonly what: string }): JSX.Element {
     <form class="card pad unlock" onSubmit={submit}>
       <label class="small mute typed">
         This node shows {what} only with its token. It is in the file of{' '}
-        <b class="mono">-server.admin-token-file</b>.
+        <b class="mono">-server.admin-token-file</b>. A read-only token works too.
         <input
           class="field mono"
           type="password"

@@ -33,7 +33,9 @@ export function useChange(subject?: string): ChangeForm {
       const problem = problemIn(error);
       if (needsToken(problem)) {
         setToken('');
-        refuse(token ? 'This is not the token.' : '');
+        refuse(
+          problem.status !== 401 ? `${problem.title}.` : token ? 'This is not the token.' : '',
+        );
         field.current?.focus();
       } else refuse(`${problem.detail} ${problem.next}`);
       return false;

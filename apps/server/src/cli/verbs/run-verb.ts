@@ -1,7 +1,7 @@
 import { accessSync, constants } from 'node:fs';
 import { stdout } from 'node:process';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { readAdminTokens } from '../../http/admin-token.ts';
+import { readTokens } from '../../http/token-file.ts';
 import { exitIfOutputWaits } from '../exit.ts';
 import { skipOptimisingFetch } from '../v8-flags.ts';
 import { ApiClient, ApiError } from './api-client.ts';
@@ -11,14 +11,14 @@ const DEFAULT_URL = 'http://127.0.0.1:4040';
 /** Where the manifests and the compose file mount the token of the node at {@link DEFAULT_URL}. */
 const DEFAULT_TOKEN_FILE = '/etc/ml-server/token';
 
-/** Asks a running node, and resolves to the exit code. @throws {AdminTokenError} */
+/** Asks a running node, and resolves to the exit code. @throws {TokenFileError} */
 export async function runVerb({ verb, args, options }: ParsedVerb): Promise<number> {
   skipOptimisingFetch();
   const { ML_SERVER_URL: envUrl, ML_SERVER_TOKEN_FILE: envTokenFile } = process.env;
   const url = options.url ?? envUrl;
   const tokenFile =
     options['token-file'] ?? (envTokenFile || (url === undefined ? ownTokenFile() : undefined));
-  const [token] = tokenFile === undefined ? [] : await readAdminTokens(tokenFile);
+  const [token] = tokenFile === undefined ? [] : await readTokens(tokenFile);
   const api = new ApiClient({ url: url ?? DEFAULT_URL, token });
   const interrupted = new AbortController();
   process.once('SIGINT', () => interrupted.abort());

@@ -8,6 +8,7 @@ import type { HttpContext } from '../context.ts';
 import { parameterProblem } from '../form.ts';
 import type { EventFeeds } from './event-feed.ts';
 import type { TaskSurveys } from './task-surveys.ts';
+import { parseBody } from './value-input.ts';
 
 /** What an endpoint answers that is not JSON. */
 export interface OtherContent {
@@ -25,9 +26,7 @@ export interface EndpointSpec<Q extends z.ZodObject, B extends z.ZodType> {
   readonly summary: string;
   readonly query: Q;
   readonly body?: B;
-  /** The body stays bytes, whatever its content type: `curl -d` calls JSON a form. */
-  readonly hasRawBody?: boolean;
-  /** Decodes a raw body before its schema checks it. */
+  /** Decodes the bytes of the body before its schema checks it. Default: {@link parseBody}. */
   readonly parseBody?: (body: unknown) => unknown;
   readonly answer: z.ZodType | OtherContent;
   /** Whether a POST only reads, so that anybody who may read may send it. */
@@ -78,12 +77,7 @@ export function endpoint<Q extends z.ZodObject, B extends z.ZodType = z.ZodType>
       run({
         query: parseQuery(query, request.query),
         body:
-          spec.body &&
-          parse(
-            spec.body,
-            spec.parseBody ? spec.parseBody(request.body) : request.body,
-            'The body',
-          ),
+          spec.body && parse(spec.body, (spec.parseBody ?? parseBody)(request.body), 'The body'),
         rest: restOf(request),
         request,
         reply,

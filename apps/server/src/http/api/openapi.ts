@@ -32,7 +32,8 @@ export function openApi(endpoints: readonly Endpoint[], version: string): object
         adminToken: {
           type: 'http',
           scheme: 'bearer',
-          description: 'A token of -server.admin-token-file. It is needed if that flag is set.',
+          description:
+            'A token of -server.admin-token-file. It is needed if that flag is set. For reads, a token of -server.read-token-file is enough.',
         },
       },
     },

@@ -10,7 +10,6 @@ import {
   writeQuery,
 } from '../data-access.ts';
 import { type Endpoint, endpoint } from '../endpoint.ts';
-import { parseBody } from '../value-input.ts';
 
 const read = endpoint({
   method: 'GET',
@@ -37,8 +36,6 @@ const restore = endpoint({
   summary: 'Sets counters to the totals of a backup. It is safe to retry',
   query: writeQuery,
   body: counterBackupsSchema,
-  hasRawBody: true,
-  parseBody,
   answer: writtenSchema,
   run: async ({ context, body, query }) => {
     refuseUnlessWritable(context);

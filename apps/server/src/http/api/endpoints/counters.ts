@@ -55,7 +55,6 @@ const add = endpoint({
   query: writeQuery,
   summary: 'Adds an integer to a counter, and returns its total at this node. A retry adds again',
   body: amountSchema,
-  hasRawBody: true,
   parseBody: parseValue,
   run: async ({ context, request, rest, body: amount, query }) => {
     const key = keyOf(request, rest);
@@ -79,7 +78,6 @@ const deletion = endpoint({
   method: 'DELETE',
   query: writeQuery,
   summary: 'Deletes a counter for all members, and returns its last total',
-  hasRawBody: true,
   run: async ({ context, request, rest, query }) => {
     const key = keyOf(request, rest);
     refuseUnlessWritable(context);

@@ -21,7 +21,7 @@ import {
   streamValues,
   VALUE_EVENTS,
 } from '../value-calls.ts';
-import { keyOf, parseBody, parseValue } from '../value-input.ts';
+import { keyOf, parseValue } from '../value-input.ts';
 
 const ofKey = { path: '/ephemeral/{key}', query: z.object({}), answer: ephemeralValueSchema };
 /** It is required, because a value without it would end with this node, and not with the client. */
@@ -60,7 +60,6 @@ const put = endpoint({
   query: ttlQuery.extend(replaceQuery.shape),
   summary: 'Sets or renews a JSON value that ends after its ttl',
   body: anyJsonSchema,
-  hasRawBody: true,
   parseBody: parseValue,
   run: async ({ context, request, reply, rest, body: value, query: { ttl, replaces } }) => {
     const [key, values] = [keyOf(request, rest), writerOf(context, ttl)];
@@ -76,8 +75,6 @@ const putMany = endpoint({
   summary:
     'Sets or renews ephemeral values in their order. If one is refused, the earlier ones stay',
   body: valuesBatchSchema,
-  hasRawBody: true,
-  parseBody,
   answer: writtenSchema,
   run: async ({ context, body, query }) => {
     const values = writerOf(context, query.ttl);
@@ -92,7 +89,6 @@ const deletion = endpoint({
   query: replaceQuery,
   summary: 'Deletes an ephemeral value for all members, and returns it',
   answer: jsonValueSchema,
-  hasRawBody: true,
   run: async ({ context, request, rest, query: { replaces } }) => {
     refuseObserver(context);
     const [values, key] = [storeOf(context).ephemeral(), keyOf(request, rest)];
