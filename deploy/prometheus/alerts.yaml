@@ -38,7 +38,10 @@ groups:
 
       # Each instance has its own series, so a long rollout that makes progress does not fire.
       - alert: MlRolloutStuck
-        expr: group by (job, name, id) (ml_ring_instance_restarting unless on (job, instance) ml_cluster_isolated == 1)
+        expr: |
+          group by (job, name, id) (
+            ml_ring_instance_restarting unless on (job, instance) (ml_cluster_isolated == 1 or ml_ring_scaled_to_zero == 1)
+          )
         for: 15m
         labels:
           severity: warning
@@ -51,6 +54,7 @@ groups:
         expr: |
           max by (job, name) (ml_ring_spare_instances and ml_ring_main unless ml_ring_settings_assumed == 1) == 0
             and max by (job, name) (max_over_time(ml_ring_spare_instances[1d])) > 0
+            unless on (job) ml_ring_scaled_to_zero == 1
         for: 15m
         labels:
           severity: warning
@@ -60,7 +64,10 @@ groups:
 
       - alert: MlVerdictUnknown
         expr: |
-          (group by (job, name) (ml_ring_main) unless group by (job, name) (ml_ring_settings_assumed == 0))
+          (
+            group by (job, name) (ml_ring_main unless on (job, instance) ml_ring_scaled_to_zero == 1)
+            unless group by (job, name) (ml_ring_settings_assumed == 0)
+          )
             or min by (job, name) (ml_product_unchecked) == 1
         for: 15m
         labels:
@@ -107,6 +114,7 @@ groups:
             unless on (job, instance) (ml_product_unchecked and on (job) max_over_time((
               ml_product_unreachable + ml_cluster_isolated == 0 and on (job, instance) ml_product_unchecked
             )[90s:15s]))
+            unless on (job, instance) ml_ring_scaled_to_zero == 1
           )
         labels:
           severity: critical
@@ -229,6 +237,19 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} cannot save its values file"
           runbook_url: docs/guides/runbooks.md#mlvaluesnotsaved
+
+      # A 401 or 403 is left out, because a console asks before it has its token. So is a 503, the restart gate's "wait".
+      - alert: MlRequestsRefused
+        expr: |
+          sum by (job, instance, route, status_code) (
+            rate(ml_http_request_duration_seconds_count{status_code=~"413|429|500|507"}[5m])
+          ) > 0
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} keeps answering {{ $labels.route }} with status {{ $labels.status_code }}"
+          runbook_url: docs/guides/runbooks.md#mlrequestsrefused
 
       # A node that sees nobody misses all answers. It has its own alert.
       - alert: MlNodeSlow

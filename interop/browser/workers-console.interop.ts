@@ -47,7 +47,7 @@ test.each([
   await page.goto(`${url}/ui/`);
   await page.getByRole('heading', { name: 'This ring has no instances' }).waitFor();
   await using crawlers = await joinRing({ kv, name: 'crawlers' });
-  await page.getByRole('heading', { name: '1 instance cannot hold 3 replicas' }).waitFor();
+  await page.getByRole('heading', { name: 'The only instance is healthy' }).waitFor();
   await using _later = await joinRing({ kv, name: 'archivers' });
   await expect.poll(rings, SOON).toEqual(['crawlers 1/1', 'archivers 1/1']);
 
@@ -69,7 +69,7 @@ test.each([
   await page.keyboard.type('gw');
   await page.getByRole('heading', { name: /^About [45]\d{3} of 10.000 tasks move/ }).waitFor();
   await page.getByRole('link', { name: 'Replicas' }).click();
-  await page.getByRole('heading', { name: '1 instance cannot hold 3 replicas' }).waitFor();
+  await page.getByRole('heading', { name: 'The only instance is healthy' }).waitFor();
 
   await page.goto(`${url}/ui/values`);
   await type(page.getByLabel('Key', { exact: true }), 'sites/docs');

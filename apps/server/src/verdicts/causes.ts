@@ -1,4 +1,5 @@
 import type { Cause } from '../contract/schema/cluster.ts';
+import { registersIn } from '../member/shared-settings.ts';
 import { inspect, type RingWatch } from '../watch/ring-watch.ts';
 import { type Availability, fails } from './availability.ts';
 import { forgetBlockedReason } from './forgetting.ts';
@@ -38,8 +39,21 @@ function noSeeds({ watch }: ClusterSnapshot): Cause {
   };
 }
 
-function outage({ observed, ring }: ClusterSnapshot): Cause {
+function outage({ observed, ring, everyone }: ClusterSnapshot): Cause {
   const { instances } = observed.inspection;
+  if (instances.length === 0 && !ring.rules.isForeign) {
+    const hasSidecars = everyone.some(
+      ({ member, state }) => state === 'alive' && registersIn(member, ring.key),
+    );
+    const first = hasSidecars
+      ? 'Repair the service: /ready of a sidecar says why its health check fails.'
+      : 'Start its instances again.';
+    return {
+      kind: 'outage',
+      cause: `No instance is registered in ${ring.key}, so no key has an owner.`,
+      fix: `${first} If the service is scaled to zero on purpose, set -server.allow-empty-ring on this node.`,
+    };
+  }
   if (instances.length === 0) {
     return {
       kind: 'outage',

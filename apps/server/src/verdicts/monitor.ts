@@ -41,7 +41,7 @@ const GAUGES: readonly VerdictGauge[] = [
   },
   {
     name: 'ml_ring_outage',
-    help: '1 if no instance of a ring can serve, or the ring that takes the data is empty, else 0. Assumed settings do not affect it.',
+    help: '1 if no instance of a ring can serve, or the main ring is empty, else 0. Assumed settings do not affect it.',
     of: (snapshot) => availabilityOf(snapshot, snapshot.isDown).outage,
   },
   {
@@ -115,6 +115,11 @@ export function monitorVerdicts(watch: ClusterWatch, metrics: Registerer): void 
     of: ({ ring }) => ring === watch.ring() || ring === watch.dataRing || undefined,
   };
   register(main, () => true);
+  metrics.gauge({
+    name: 'ml_ring_scaled_to_zero',
+    help: '1 if the main ring is empty and -server.allow-empty-ring is set, else 0.',
+    collect: (gauge) => gauge.set(Number(watch.isScaledToZero)),
+  });
   exportProduct(watch, metrics, snapshots);
 }
 

@@ -224,14 +224,7 @@ function judge(cluster: Judged): Verdict {
           detail: `${ring.takesWrites === false ? 'Their keys' : 'Writes'} go to the next instance meanwhile.`,
         };
   }
-  if (total < ring.rf) return tooSmall(total, 'instance', ring.rf);
-  const { zones, zoneAware, rf } = ring;
-  if (zoneAware && zones.length < rf && enough > 0) return tooSmall(zones.length, 'zone', rf);
-  const headline =
-    total === 1 ? 'The only instance is healthy' : `All ${total} instances are healthy`;
-  const detail =
-    ring.rf === 1 ? 'Every key has its replica.' : `Every key has its ${ring.rf} replicas.`;
-  return { tone: 'ok', word: 'Healthy', headline, detail };
+  return completeVerdict(cluster);
 }
 
 /** For a ring that takes no writes. Unless queries need it, only background work waits. */
@@ -334,13 +327,33 @@ function wouldFail({ ifDown }: Judged): boolean {
   return (ifDown?.failingWrites ?? 0) > 0 || ifDown?.queries === 'fail';
 }
 
-/** All is healthy, but a key has fewer replicas than configured: each needs an instance or a zone of its own. */
-function tooSmall(size: number, noun: string, rf: number): Verdict {
+/**
+ * For a ring whose instances are all healthy. Each replica of a key needs an instance or a zone of its own, so a small ring
+ * has fewer replicas than configured. That is a fault only where a write needs a majority of the configured number.
+ */
+function completeVerdict({ ring, total, keys: [, enough] }: Judged): Verdict {
+  const { zones, zoneAware, rf, needed } = ring;
+  const [size, noun] =
+    total >= rf && zoneAware && enough > 0 ? [zones.length, 'zone'] : [total, 'instance'];
+  const headline =
+    total === 1 ? 'The only instance is healthy' : `All ${total} instances are healthy`;
+  if (size >= rf) {
+    const detail = rf === 1 ? 'Every key has its replica.' : `Every key has its ${rf} replicas.`;
+    return { tone: 'ok', word: 'Healthy', headline, detail };
+  }
+  if (needed === 1) {
+    const detail = `Every key has ${count(size, 'replica')}, one for each ${noun}, and needs one.`;
+    return { tone: 'ok', word: 'Healthy', headline, detail };
+  }
+  const factor =
+    ring.product === undefined
+      ? '-ring.replication-factor'
+      : `the replication factor in the configuration of ${ring.product}`;
   return {
     tone: 'warn',
     word: 'Too small',
     headline: `${count(size, noun)} cannot hold ${rf} replicas`,
-    detail: `Every key works, with ${size} instead of ${rf} replicas. Add ${count(rf - size, noun)}.`,
+    detail: `Every key works, with ${size} instead of ${rf} replicas. Add ${count(rf - size, noun)}, or lower ${factor}.`,
   };
 }
 
