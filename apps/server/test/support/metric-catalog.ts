@@ -8,6 +8,8 @@ import { nodeRuntime } from '@ml/runtime/node';
 import { createTcpTransport } from '@ml/transport/node';
 import { tcpTransportOptions } from '../../src/config/flags/cluster.ts';
 import { type ServerConfig, serverSection } from '../../src/config/server-config.ts';
+import { baseServer } from '../../src/http/base-server.ts';
+import { measureRequests } from '../../src/http/metrics.ts';
 import { ServerMember } from '../../src/member/member.ts';
 import { monitorVerdicts } from '../../src/verdicts/monitor.ts';
 import { ClusterWatch } from '../../src/watch/cluster-watch.ts';
@@ -40,6 +42,7 @@ export async function metricCatalog(): Promise<readonly CatalogEntry[]> {
       valuesFile: { path: 'values', read: async () => undefined, write: async () => {} },
     });
     monitorVerdicts(new ClusterWatch(member), member.metrics);
+    measureRequests(baseServer(), member.metrics, runtime.clock);
     await member.start({
       address: { host: '127.0.0.1', port: 4040 },
       probe: async () => undefined,
