@@ -1,5 +1,5 @@
 import type { CoreContext } from './context.ts';
-import { isSameAddress, keepsConnections } from './identity.ts';
+import { isSameAddress, keepsConnections, memberOf } from './identity.ts';
 import type { MemberEntry } from './member-table.ts';
 import type { Membership } from './membership.ts';
 import { isGone } from './precedence.ts';
@@ -93,6 +93,40 @@ export class GossipTargets {
     );
     const targets = [...first, ...others];
     return [...this.#connectedRelay(targets), ...targets];
+  }
+
+  /**
+   * Returns the *substitutes* of a round: for each of `targets` that would not relay some of the queued messages, a
+   * member that would (see `Delegate.relayGroups`). For a new broadcast, the first substitute is the next such member
+   * in the cycle of {@link choose}, so each group has a cycle of its own. G-93
+   */
+  substitutes(
+    now: number,
+    targets: readonly MemberEntry[],
+    isNew: boolean,
+  ): readonly MemberEntry[] {
+    const { delegates, members, ask } = this.#context;
+    const { ownEntry } = this.#membership;
+    const added: MemberEntry[] = [];
+    const addFor = (relays: Filter): void => {
+      if (targets.every(relays)) return;
+      const isRelay: Filter = (entry) =>
+        this.#listens(now, entry) &&
+        this.#allows(entry) &&
+        relays(entry) &&
+        this.#takesPackets(entry);
+      const isFree: Filter = (entry) =>
+        !targets.includes(entry) && !added.includes(entry) && isRelay(entry);
+      const next = isNew && ownEntry && members.after(ownEntry, isRelay);
+      if (next && isFree(next)) added.push(next);
+      const lacking = targets.length - [...targets, ...added].filter(relays).length;
+      if (lacking > 0) added.push(...members.sample(lacking, isFree));
+    };
+    ask('relayGroups', undefined, () => {
+      for (const group of delegates.delegate?.relayGroups ?? [])
+        addFor((entry) => group(memberOf(entry)));
+    });
+    return added;
   }
 
   /**

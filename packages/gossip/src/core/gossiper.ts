@@ -169,10 +169,11 @@ export class Gossiper {
     const { ownEntry } = this.#membership;
     const hasNews = config.newsAtOnce && queues.some(({ size }) => size > 0);
     if (!hasNews && !(ownEntry?.state === 'left' && broadcasts.size > 0)) return;
-    this.#sendBurst(
-      now,
-      members.sample(MAX_FLUSH_TARGETS, (entry) => entry !== ownEntry && !isGone(entry.state)),
+    const targets = members.sample(
+      MAX_FLUSH_TARGETS,
+      (entry) => entry !== ownEntry && !isGone(entry.state),
     );
+    this.#sendBurst(now, targets, this.#targets.substitutes(now, targets, true));
   }
 
   get #isLeaving(): boolean {
@@ -180,7 +181,8 @@ export class Gossiper {
   }
 
   #pacedRound(now: number, targets: readonly MemberEntry[]): void {
-    if (this.#sendPackets(now, targets) === 0) {
+    const substitutes = this.#targets.substitutes(now, targets, this.#application === 'unsent');
+    if (this.#sendPackets(now, targets, substitutes) === 0) {
       this.#application = 'nothing';
       return;
     }
@@ -198,11 +200,14 @@ export class Gossiper {
     const hasNews = !hasBurst && this.#application === 'retransmits';
     const counted = hasNews ? this.#targets.mostReliable(now, targets, hasUnsent) : targets;
     const wide = hasNews && this.#hasOwnNews ? this.#targets.widened(targets) : targets;
-    const all =
-      hasUnsent && counted !== targets ? [...wide, ...this.#targets.lastReachable()] : wide;
-    const others = all === counted ? [] : atOtherAddresses(all, counted);
+    const all = [
+      ...wide,
+      ...(hasUnsent && counted !== targets ? this.#targets.lastReachable() : []),
+      ...this.#targets.substitutes(now, targets, hasUnsent),
+    ];
+    const others = atOtherAddresses(all, counted);
     const served = hasBurst
-      ? this.#sendBurst(now, targets)
+      ? this.#sendBurst(now, targets, others)
       : this.#sendPackets(now, counted, others);
     if (hasNews && this.#hasOwnNews && served > 0) this.#resendIfLost(now, counted, all);
     this.#hasOwnNews = false;
@@ -253,10 +258,11 @@ export class Gossiper {
     return served;
   }
 
-  #sendBurst(now: number, targets: readonly MemberEntry[]): number {
+  #sendBurst(now: number, targets: readonly MemberEntry[], others: readonly MemberEntry[]): number {
     this.#outbox.sendBurst(
       now,
       targets.map(({ identity }) => identity),
+      others.map(({ identity }) => identity),
     );
     return targets.length;
   }

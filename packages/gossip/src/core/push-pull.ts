@@ -136,9 +136,7 @@ export class PushPuller {
   }
 
   #schedule(from: number): void {
-    const { config, members, timers } = this.#context;
-    const intervalMs = pushPullIntervalMs(config.pushPullIntervalMs, members.size);
-    timers.set(from + intervalMs, (now) => this.#onTick(now));
+    this.#context.timers.set(from + this.#intervalMs, (now) => this.#onTick(now));
   }
 
   #onTick(now: number): void {
@@ -162,7 +160,38 @@ export class PushPuller {
     const spare = alive.some(fails) ? sample((one) => !isGone(one.state) && !fails(one)) : [];
     const peers = [...new Set([...first, ...alive, ...spare])];
     this.#context.emit({ type: 'pushPull', to: peers.map(({ identity }) => identity.address) });
+    if (peers.length > 0 && !peers.some((peer) => this.#holdsState(peer)))
+      this.#substitute(now, now + this.#intervalMs, allows);
     this.#schedule(now);
+  }
+
+  /**
+   * Makes up for a round whose peers cannot hold the application's state, with push/pulls among the members that can.
+   * Their interval does not grow with the cluster, most of which may be other members. G-93
+   */
+  #substitute(now: number, until: number, allows: (entry: MemberEntry) => boolean): void {
+    const { config, members, timers, isFailing, emit } = this.#context;
+    const [peer] = members.sample(
+      1,
+      (entry) =>
+        entry !== this.#membership.ownEntry &&
+        entry.state === 'alive' &&
+        allows(entry) &&
+        this.#holdsState(entry) &&
+        !isFailing(entry.identity.address),
+    );
+    if (peer !== undefined) emit({ type: 'pushPull', to: [peer.identity.address] });
+    const next = now + config.pushPullIntervalMs;
+    if (next < until) timers.set(next, (at) => this.#substitute(at, until, allows));
+  }
+
+  #holdsState(entry: MemberEntry): boolean {
+    const { delegates, ask } = this.#context;
+    return ask('holdsState', true, () => delegates.delegate?.holdsState?.(memberOf(entry)) ?? true);
+  }
+
+  get #intervalMs(): number {
+    return pushPullIntervalMs(this.#context.config.pushPullIntervalMs, this.#context.members.size);
   }
 }
 

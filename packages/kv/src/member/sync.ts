@@ -1,6 +1,5 @@
 import type { MemberEvent } from '@ml/gossip';
 import { HeldShares } from '../counters/held-shares.ts';
-import { AmongGo } from '../sync/among-go.ts';
 import { SyncChannel, type SyncChannelOptions } from '../sync/channel.ts';
 import { DigestExchange } from '../sync/digest-exchange.ts';
 import type { SyncParts } from '../sync/parts.ts';
@@ -11,7 +10,6 @@ import { type OpenTaskChannel, openTaskChannel } from '../tasks/task-channel.ts'
 export class Sync implements Disposable {
   readonly channel: SyncChannel;
   readonly vectors: Vectors;
-  readonly amongGo: AmongGo;
   readonly digests: DigestExchange;
   readonly tasks: OpenTaskChannel;
   readonly shares: HeldShares;
@@ -19,7 +17,6 @@ export class Sync implements Disposable {
   constructor(options: SyncChannelOptions & VectorsOptions, parts: SyncParts) {
     this.channel = new SyncChannel(options, parts);
     this.vectors = new Vectors(options, parts, this.channel);
-    this.amongGo = new AmongGo(options, parts, this.channel);
     this.digests = new DigestExchange(parts, options.handOverUnknownCodecs);
     this.tasks = openTaskChannel(options.runtime, parts, this.channel);
     this.shares = new HeldShares(options.runtime, parts, this.channel);
@@ -28,13 +25,11 @@ export class Sync implements Disposable {
   onEvent(event: MemberEvent): void {
     if (event.type === 'left') this.tasks.onLeft(event.member);
     this.vectors.onEvent(event);
-    this.amongGo.onEvent(event);
     this.shares.onEvent(event);
   }
 
   [Symbol.dispose](): void {
     this.vectors[Symbol.dispose]();
-    this.amongGo[Symbol.dispose]();
     this.tasks[Symbol.dispose]();
   }
 }

@@ -1,4 +1,4 @@
-import { BroadcastQueue } from '@ml/gossip';
+import { BroadcastQueue, type MemberFilter } from '@ml/gossip';
 
 /** The share of a full queue that is dropped at once. Each pruning sorts the queue, which is too slow for every write. */
 const PRUNED_SHARE = 1 / 16;
@@ -14,6 +14,8 @@ export interface Message {
   /** Names of the changed items. */
   readonly items: readonly string[];
   readonly bytes: Uint8Array;
+  /** The members that relay the message. Default: all. */
+  readonly relayGroup?: MemberFilter | undefined;
 }
 
 export interface BroadcastsOptions {
@@ -57,6 +59,12 @@ export class Broadcasts {
     return this.#queues.local.bytes + this.#queues.gossip.bytes;
   }
 
+  /** The relay groups of the waiting messages. */
+  get relayGroups(): ReadonlySet<MemberFilter> {
+    const { local, gossip } = this.#queues;
+    return new Set([...local.relayGroups.keys(), ...gossip.relayGroups.keys()]);
+  }
+
   /** Queues a message. It replaces each older message in the same queue whose items it all contains. */
   queue(name: QueueName, message: Message): QueueResult {
     const { maxMessageBytes, maxQueued } = this.#options;
@@ -95,11 +103,14 @@ type ItemIndex = Map<string | undefined, Queued[]>;
 
 /** A queue with an index, so that a new message is not compared with all that wait. */
 class ChangeQueue extends BroadcastQueue {
+  /** The number of waiting messages of each group. */
+  readonly relayGroups = new Map<MemberFilter, number>();
   readonly #byKey = new Map<string, ItemIndex>();
   #added = 0;
 
   add(message: Message): void {
-    const { key, items, bytes } = message;
+    const { key, items, bytes, relayGroup } = message;
+    this.#count(relayGroup, 1);
     const index: ItemIndex = this.#byKey.get(key) ?? new Map();
     const invalidated = invalidatedBy(message, index);
     // If the new message invalidates queued ones, it takes over the name of one of them, which replaces that message in
@@ -110,12 +121,20 @@ class ChangeQueue extends BroadcastQueue {
     alike.push(queued);
     this.#byKey.set(key, index.set(items[0], alike));
     const finished = (): void => {
+      this.#count(relayGroup, -1);
       alike.splice(alike.indexOf(queued), 1);
       if (alike.length === 0) index.delete(items[0]);
       if (index.size === 0) this.#byKey.delete(key);
     };
     for (const name of invalidated) this.drop(name);
     this.queue({ name: queued.name, bytes, finished });
+  }
+
+  #count(group: MemberFilter | undefined, change: number): void {
+    if (group === undefined) return;
+    const count = (this.relayGroups.get(group) ?? 0) + change;
+    if (count > 0) this.relayGroups.set(group, count);
+    else this.relayGroups.delete(group);
   }
 }
 

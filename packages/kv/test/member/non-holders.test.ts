@@ -45,3 +45,38 @@ test('among Go members, a store that has missed a write has it after one push/pu
     expect(await plans()).toEqual([round, round, round]);
   }
 });
+
+test('among Go members, values that are renewed each second are never absent', async () => {
+  const { cluster, stores } = await storesAmongGo();
+  const views = stores.map(({ kv }) => kv.ephemeral({ ttlMs: 3000 }));
+  for (let second = 0; second < 30; second++) {
+    for (let at = 0; at < 50; at++) {
+      await views[0].set(`services/${at}`, 8080);
+      await cluster.runtime.runFor(20);
+    }
+    await cluster.runtime.runFor(second === 0 ? 1000 : 0);
+    for (const view of views) expect(await view.list()).toHaveLength(50);
+  }
+});
+
+test.each([
+  [3, 2, 'tcp', 0],
+  [4, 12, 'tcp', 0.05],
+  [16, 8, 'udp', 0.05],
+])(
+  'among %i open servers, each write reaches %i stores in time (%s, loss %d)',
+  async (servers, count, mode, loss) => {
+    const packets = mode === 'udp' ? { mode, maxPacketBytes: 1400 } : {};
+    const cluster = new TestCluster(1, { ...packets, link: { latencyMs: [1, 5], loss } });
+    await cluster.startMany(servers, { more: { refusesValues: true } });
+    const stores = await cluster.startMany(count);
+    await cluster.runtime.runFor(10_000);
+    for (let round = 0; round < 30; round++) {
+      // Every fifth round is a burst, which needs several datagrams.
+      for (let at = 0; at < (round % 5 === 0 ? 100 : 1); at++)
+        await stores[round % count].kv.values().set(`plan/${at}`, round);
+      await cluster.runtime.runFor(3000);
+      for (const { kv } of stores) expect(await kv.values().get('plan/0')).toBe(round);
+    }
+  },
+);
