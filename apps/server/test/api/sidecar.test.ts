@@ -131,7 +131,7 @@ test("a node with a small limit serves its peers' values, and refuses only its o
   await apiOf(roomy, cluster)('/kv/large', 'PUT', large);
   await cluster.runtime.runFor(2000);
   expect((await apiOf(small, cluster)('/kv/large')).json().value).toEqual(large);
-  expect((await apiOf(small, cluster)('/kv/more', 'PUT', large)).statusCode).toBe(413);
+  expect((await apiOf(small, cluster)('/kv/more', 'PUT', large)).statusCode).toBe(507);
 });
 
 test('the reason on the open /ready has no query of the health check, which can hold a token', async () => {

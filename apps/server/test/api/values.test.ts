@@ -82,8 +82,8 @@ test('an observer, a read-only listener and a leaving node take no writes', asyn
 });
 
 test.each([
-  [10_000, 2],
-  [64, 65_534],
+  [5000, 1000],
+  [80, 65_534],
 ])('%i values of %i characters fill the store, and can still shrink', async (count, length) => {
   const item = { type: 'value', value: 'x'.repeat(length), updatedUnixMs: 1 };
   const items = new Map(Array.from({ length: count }, (_, i) => [`${i}`, item]));
@@ -91,9 +91,9 @@ test.each([
     .client(jsonLww('ml-values'))
     .cas('ml/values', () => new LwwMap(items));
   const a = at(0);
-  expect(await a('PUT', '/new', '1')).toBe(413);
+  expect(await a('PUT', '/new', '1')).toBe(507);
   expect(await a('PUT', '/0', '1')).toMatchObject({ value: 1 });
-  await a('DELETE', '/0');
+  for (let key = 0; key < count / 50; key++) await a('DELETE', `/${key}`);
   expect(await a('PUT', '/new', '1')).toMatchObject({ value: 1 });
 });
 
@@ -200,13 +200,13 @@ test('the values before the refused one of a batch stay, and those after it are 
   expect(await post(around('b', { key: 'ml/values', value: 1 }))).toBe(409);
   expect(await keys()).toEqual(['a', 'b']);
 
-  // 64 of these values fill the 4 MiB. A key that a batch repeats takes its room only once.
+  // 80 of these values fill the 5 MiB. A key that a batch repeats takes its room only once.
   const large = (_, at) => ({ key: `large/${at}`, value: 'x'.repeat(65_000) });
-  const all = Array.from({ length: 66 }, large);
-  for (let at = 0; at < 60; at += 15)
+  const all = Array.from({ length: 82 }, large);
+  for (let at = 0; at < 75; at += 15)
     expect(await post(all.slice(at, at + 15))).toEqual({ written: 15 });
-  expect(await post([all[60], all[60], ...all.slice(60)])).toBe(413);
-  expect(await keys()).toHaveLength(2 + 64);
+  expect(await post([all[75], all[75], ...all.slice(75)])).toBe(507);
+  expect(await keys()).toHaveLength(2 + 80);
 });
 
 test('a PUT answers with the ETag that a GET gives', async () => {

@@ -1,7 +1,7 @@
 import { utf8Length } from '@ml/wire/internal';
 import { backupOf, type CounterBackup } from '../codecs/counter.ts';
 import { parseValuesFile } from './file-format.ts';
-import { checkValueKey, jsonOfValue, takeRoom } from './limits.ts';
+import { checkValueKey, jsonOfValue, sizeOfValue, takeRoom } from './limits.ts';
 
 /**
  * The keys and values in the text of a values file. `path` names it in errors.
@@ -41,17 +41,17 @@ export function planValuesImport(
   stored: ReadonlyMap<string, unknown>,
 ): ReadonlyMap<string, unknown> {
   const sizes = new Map(
-    Array.from(stored, ([key, value]) => [key, utf8Length(key + JSON.stringify(value))]),
+    Array.from(stored, ([key, value]) => [
+      key,
+      sizeOfValue(key, utf8Length(JSON.stringify(value))),
+    ]),
   );
   const writes = Array.from(values, ([key, value]) => {
     checkValueKey(key);
-    const growth = utf8Length(key + jsonOfValue(key, value)) - (sizes.get(key) ?? 0);
-    return { key, value, growth, isNew: !stored.has(key) };
+    const growth = sizeOfValue(key, utf8Length(jsonOfValue(key, value))) - (sizes.get(key) ?? 0);
+    return { key, value, growth };
   }).sort((a, b) => Number(a.growth > 0) - Number(b.growth > 0));
-  const used = {
-    count: stored.size,
-    bytes: [...sizes.values()].reduce((sum, size) => sum + size, 0),
-  };
-  for (const write of writes) takeRoom(write, used);
+  let used = sizes.values().reduce((sum, size) => sum + size, 0);
+  for (const { key, growth } of writes) used = takeRoom(key, growth, used);
   return new Map(writes.map(({ key, value }) => [key, value]));
 }

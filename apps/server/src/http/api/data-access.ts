@@ -11,8 +11,8 @@ import { refuseWhile } from './which-ring.ts';
 const REFUSALS: Readonly<Record<string, readonly [status: number, title: string, next: string]>> = {
   ML_KV_INVALID_KEY: [400, 'The key cannot be used', 'Write it as in /api/v1/kv/flags/dark-mode.'],
   ML_KV_INVALID_VALUE: [400, 'The value cannot be used', 'Send a simpler or a smaller one.'],
-  ML_KV_VALUES_FULL: [413, 'The store is full', 'Delete or shorten some values.'],
-  ML_KV_STORE_FULL: [413, 'The store is full', 'Delete or shorten some values.'],
+  ML_KV_VALUES_FULL: [507, 'The store is full', 'Delete or shorten some values.'],
+  ML_KV_STORE_FULL: [507, 'The store is full', 'Delete or shorten some values.'],
   ML_KV_INCOMPLETE: [507, 'This node lacks values', 'Ask another node meanwhile.'],
   ML_KV_EPHEMERAL_OVERFLOW: [507, 'This node lacks values', 'Ask again when they have expired.'],
   ML_KV_CODEC_MISMATCH: [409, 'The key is taken', 'Choose another key.'],
