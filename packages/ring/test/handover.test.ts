@@ -222,7 +222,7 @@ describe.each(['dns+workers:7946', 'workers:7946'])('while DNS has no address fo
     for (const at of [1, 2, 3]) await start(at, 0, { join: [name] });
     await runtime.runFor(30_000);
     dns.answer = [1, 2, 3].map(hostOf);
-    await runtime.runFor(20_000);
+    await runtime.runFor(15_000 + 20_000);
     expect([faults, served()]).toEqual([[], SHARDS.length]);
   });
 

@@ -7,7 +7,7 @@ async function twoPods(...watchers: Watcher[]) {
   await cluster.addPod();
   await cluster.addPod();
   for (const kind of watchers) await cluster.watch(kind);
-  await cluster.time.runFor(3000);
+  await cluster.time.runFor(15_000 + 3000);
   return cluster;
 }
 

@@ -8,7 +8,7 @@ async function twins(count, seed = 1) {
   const all = [];
   for (let at = 1; at <= count; at++)
     all.push(await world.runtime.settle(world.openStore(at, seeds(1))));
-  await world.runtime.runFor(3000);
+  await world.runtime.runFor(15_000 + 3000);
   const register = async (one, options = {}) => {
     one.ring = await joinRing({
       kv: one.kv,
@@ -174,6 +174,8 @@ test.each([
       await runtime.settle(restart.ring.shutdown());
       await runtime.runFor(2000);
     }
+    // The heartbeat timeout, the handover's 2 s for a silent member, and up to a second between the two.
+    await runtime.runFor(1000);
     expect(other.tasks.owned).toHaveLength(KEYS.length);
   },
 );

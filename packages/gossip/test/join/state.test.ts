@@ -23,10 +23,24 @@ test.each<[string, Partial<JoinFacts>, string]>([
   ['nothing to join', { entries: [] }, 'alone'],
   [
     'nothing to join, at an address that others may dial',
-    { entries: [], mayBeSeed: true, upMs: 2999 },
-    'onlyItself: other members may be about to dial this seed',
+    { entries: [], mayBeDialled: true, upMs: 14_999 },
+    'onlyItself: there are no join entries; waiting 1 s for a running cluster before it starts a new one',
   ],
-  ['nothing to join, and no dial for 3 s', { entries: [], mayBeSeed: true, upMs: 3000 }, 'alone'],
+  [
+    'nothing to join, and no dial for 15 s',
+    { entries: [], mayBeDialled: true, upMs: 15_000 },
+    'alone',
+  ],
+  [
+    'a second member that is starting too',
+    { hasPeerState: true, mayBeDialled: true, upMs: 5000 },
+    'onlyItself: the other members are starting too; waiting 10 s for a running cluster before it starts a new one',
+  ],
+  [
+    'a second member, and no dial for 15 s',
+    { hasPeerState: true, mayBeDialled: true, upMs: 15_000 },
+    'joined',
+  ],
   ['a second member', { hasPeerState: true }, 'joined'],
   [
     'a second member and a failing lookup',
@@ -77,7 +91,7 @@ test.each<[string, Partial<JoinFacts>, string]>([
   [
     'only itself',
     { entries: ['h:1'], progress: { type: 'answered', count: 1 }, upMs: 14_999 },
-    'onlyItself: the join entries lead to this node only; waiting 1 s for others before it counts as the first',
+    'onlyItself: the join entries lead to this node only; waiting 1 s for a running cluster before it starts a new one',
   ],
   [
     'only itself, and one silent seed for 45 s',
@@ -105,7 +119,7 @@ test.each<[string, Partial<JoinFacts>, string]>([
       },
       upMs: 15_000,
     },
-    'noAnswer: cannot look up "dns+a:1": SERVFAIL; waiting 30 s for others before it counts as the first',
+    'noAnswer: cannot look up "dns+a:1": SERVFAIL; waiting 30 s for a running cluster before it starts a new one',
   ],
   [
     'only itself for long enough',

@@ -17,7 +17,7 @@ async function startAll(files, order = [0, 1]) {
   const stores = [];
   for (const at of order)
     stores[at] = (await cluster.start({ config, more: { valuesFile: files[at] } }, IPS[at])).kv;
-  await cluster.runtime.runFor(5000);
+  await cluster.settle(Promise.all(stores.map((kv) => kv.ready())));
   return stores;
 }
 const stop = (...stores) => cluster.settle(Promise.all(stores.map((kv) => kv.shutdown())));

@@ -135,6 +135,7 @@ test.each(SEEDS)('members that start together merge their values files (seed %i)
     cluster,
     ...files.map((file) => ({ gossip: { gossipNodes: 0 }, ...file })),
   );
+  await cluster.settle(Promise.race(nodes.map(({ kv }) => kv.ready())));
   await cluster.runtime.runFor(500);
   for (const node of nodes) expect(await keysOf(node)).toEqual(keys);
 });

@@ -85,12 +85,12 @@ test('a new DNS answer ends the backoff of the first pod', async () => {
   const [{ kv }] = await startAll(cluster, ips(1), { join: ALL_PODS });
   await cluster.runtime.runFor(35_000);
   cluster.setSeeds(...ips(1));
-  await cluster.runtime.runFor(2200);
+  await cluster.runtime.runFor(2200 + 15_000);
   expect(kv.waitingFor).toBeUndefined();
 });
 
 test.each([
-  ['10.0.0.1', 3000],
+  ['10.0.0.1', 15_000],
   ['127.0.0.1', 0],
 ])('a member without seeds at %s waits %i ms to be dialled', async (ip, waitMs) => {
   const cluster = new TestCluster();

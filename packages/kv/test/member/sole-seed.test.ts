@@ -184,9 +184,9 @@ test('the periodic rejoin finds a forwarded seed that its one dialler cannot rea
   blocked.add(1);
   await runtime.settle(seed.shutdown());
   const back = await start(0);
-  await runtime.runFor(3000);
+  await runtime.runFor(1000);
   expect(back.joinState.type).not.toBe('joined');
-  await runtime.runFor(8000);
+  await runtime.runFor(10_000);
   expect([back.joinState.type, await read(back)]).toEqual(['joined', true]);
 });
 

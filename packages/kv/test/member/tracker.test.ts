@@ -25,7 +25,7 @@ async function publish(node: TestNode, ageMs: number): Promise<void> {
 
 test('a cluster publishes about one beacon per interval, each other member measures it, and old ones go', async () => {
   const nodes = await cluster.startMany(4, { config: { propagationTracker: tracker } });
-  await cluster.runtime.runFor(300_500);
+  await cluster.runtime.runFor(300_500 - cluster.runtime.now);
   const published = nodes.reduce((sum, node) => sum + count(node, 'published'), 0);
   expect(published).toBeGreaterThanOrEqual(20);
   expect(published).toBeLessThanOrEqual(31);

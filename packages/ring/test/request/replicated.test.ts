@@ -8,6 +8,9 @@ async function started(count: number, options: object = {}) {
   const config = { numTokens: 8, unregisterOnShutdown: false };
   const ring = new Replicated(1, () => ({ config, ...options }));
   for (const n of numbers) await ring.start(n, numbers);
+  await ring.time.settle(
+    Promise.all(numbers.map((n) => ring.member(n).ready({ minInstances: count }))),
+  );
   await ring.time.runFor(5000);
   return ring;
 }

@@ -74,6 +74,7 @@ export function cluster(seed = 1, { mode = 'tcp', ...link } = {}) {
     // As its own seed, a single member would wait for others.
     const join = count === 1 ? [] : seeds(1);
     for (let at = 1; at <= count; at++) all.push(await start(at, join, options));
+    await runtime.settle(Promise.all(all.map(({ kv }) => kv.ready())));
     await runtime.runFor(3000);
     return all;
   };
