@@ -1,14 +1,16 @@
+import { AGEING_MS, type CounterResets } from '../counters/resets.ts';
 import type { KvMetrics } from '../metrics.ts';
 import type { KvStore } from '../store/store.ts';
 import type { AllKvOptions } from './options.ts';
 
-/** Starts the timers that notify watchers in batches and purge deleted keys. */
+/** Starts the timers that notify watchers in batches, purge deleted keys, and age the resets of counters. */
 export function startHousekeeping(
   store: KvStore,
+  resets: CounterResets,
   metrics: KvMetrics,
   { runtime, notifyIntervalMs, deletedKeyTimeoutMs }: AllKvOptions,
 ): Disposable[] {
-  const timers: Disposable[] = [];
+  const timers: Disposable[] = [runtime.timers.every(AGEING_MS, () => resets.age())];
   if (notifyIntervalMs > 0) {
     const notify = (): void => {
       const keys = store.watchers.flush();

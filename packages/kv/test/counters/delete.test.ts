@@ -87,6 +87,7 @@ test('a reset outlasts more deletes than a store keeps amounts for, also for the
     await counter.add();
     await counter.delete();
   }
+  await run(6 * 60_000);
   expect(a.kv.entry('ml/counter-resets').value.mergeContent().length).toBeLessThan(4500);
   const back = await start({ valuesFile });
   await run(5000);

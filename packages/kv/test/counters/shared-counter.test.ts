@@ -65,3 +65,44 @@ test('a counter refuses more than all members can read, and keeps its value', as
   await expect(counter.add(1)).rejects.toThrow('cannot add more than 9007199254740991');
   expect(await counter.value()).toBe(Number.MAX_SAFE_INTEGER);
 });
+
+test('a wrong amount or a second argument gets an error that says what to do', async () => {
+  cluster = new TestCluster();
+  const { kv } = await cluster.start({ codecs });
+  for (const amount of [0.5, Number.NaN, 2 ** 53, '1', 1n, null]) {
+    await expect(kv.counter('visits').add(amount)).rejects.toMatchObject({
+      code: 'ML_KV_INVALID_VALUE',
+      message: expect.stringContaining('a smaller unit'),
+    });
+  }
+  expect(() => kv.counter('visits', { ttlMs: 1000 })).toThrow('takes only a key');
+  await expect(kv.counters({ ttlMs: 1000 })).rejects.toThrow('ttlMs');
+});
+
+test('a counter can go up and down for ever, and a total that has overflowed is not read', async () => {
+  cluster = new TestCluster();
+  const [a, b] = (await cluster.startMany(2, { codecs })).map(({ kv }) => kv.counter('bytes'));
+  const most = Number.MAX_SAFE_INTEGER;
+  for (const amount of [most, -most, most, -most, most]) await a.add(amount);
+  expect(await a.value()).toBe(most);
+  await b.add(2);
+  await cluster.runtime.runFor(1000);
+  await expect(a.value()).rejects.toMatchObject({ code: 'ML_KV_INVALID_VALUE' });
+  await a.add(-3);
+  expect(await a.value()).toBe(most - 1);
+});
+
+test('counters() lists the totals under a prefix, sorted, without other keys and deleted counters', async () => {
+  cluster = new TestCluster();
+  const [a, b] = (await cluster.startMany(2, { codecs })).map(({ kv }) => kv);
+  for (const key of ['usage/b', 'usage/a', 'usage/gone', 'visits']) await a.counter(key).add(2);
+  await b.counter('usage/a').add(3);
+  await a.counter('usage/gone').delete();
+  await a.values().set('usage/value', 1);
+  await cluster.runtime.runFor(1000);
+  expect(await b.counters({ prefix: 'usage/' })).toEqual([
+    { key: 'usage/a', total: 5 },
+    { key: 'usage/b', total: 2 },
+  ]);
+  expect((await b.counters()).map(({ key }) => key)).toEqual(['usage/a', 'usage/b', 'visits']);
+});

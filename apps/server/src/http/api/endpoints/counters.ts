@@ -1,4 +1,4 @@
-import { counterCodec, type MemberlistKv } from '@ml/kv';
+import type { MemberlistKv } from '@ml/kv';
 import * as z from 'zod';
 import {
   amountSchema,
@@ -29,17 +29,7 @@ const list = endpoint({
   summary: 'The counters whose keys have a prefix',
   query: prefixQuery,
   answer: countersSchema,
-  run: async ({ context, query }) => {
-    const kv = storeOf(context);
-    const keys = await kv
-      .client(counterCodec)
-      .list(query.prefix ?? '')
-      .catch(refuse);
-    const counters = keys.filter((key) => kv.entry(key)?.codecId === counterCodec.id);
-    return await Promise.all(
-      counters.sort((a, b) => (a < b ? -1 : 1)).map((key) => totalOf(kv, key)),
-    );
-  },
+  run: ({ context, query }) => storeOf(context).counters({ prefix: query.prefix }).catch(refuse),
 });
 
 const get = endpoint({

@@ -1,0 +1,106 @@
+import { afterEach, beforeEach, expect, test } from 'vitest';
+import { CounterShares, counterCodec } from '../../src/codecs/counter.ts';
+import { TestCluster } from '../support/cluster.ts';
+import { memoryFile } from '../support/memory-file.ts';
+
+let cluster: TestCluster;
+beforeEach(() => {
+  cluster = new TestCluster();
+});
+afterEach(() => cluster.close());
+
+const run = (ms) => cluster.runtime.runFor(ms);
+const range = (length) => Array.from({ length }, (_, at) => at);
+/** Long keys reach the limits, which count bytes, with fewer counters. */
+const keysOf = (count) => range(count).map((at) => `usage/${at}`.padEnd(1000, '.'));
+const sumAt = async ({ kv }) => (await kv.counters()).reduce((sum, { total }) => sum + total, 0);
+const resetsAt = ({ kv }) => kv.entry('ml/counter-resets').value.mergeContent().length;
+const refusalOf = (call) =>
+  call.then(() => undefined).catch(({ code, message }) => `${code}: ${message}`);
+
+/** Gives a counter the shares that crashes of its writers would have left. */
+const abandon = ({ kv }, key, count) =>
+  kv.client(counterCodec).cas(key, () => {
+    const shares = range(count).map((life) => [
+      `life${life}.${Number.parseInt(key.slice(6), 10) + 1}`,
+      { added: 1, taken: 0 },
+    ]);
+    return new CounterShares(new Map(shares));
+  });
+
+test.each([0, 86_400_000, -86_400_000])(
+  'additions that cross a delete of all counters count, if the deleting clock is off by %i ms',
+  async (skewMs) => {
+    const nodes = await cluster.startMany(3);
+    const [biller, ...writers] = nodes;
+    const keys = keysOf(1000);
+    for (const { kv } of nodes) for (const key of keys) await kv.counter(key).add(1);
+    await run(35_000);
+    biller.virtual.setSkewMs(skewMs);
+    const cut = cluster.network.partition(
+      [biller.ip],
+      writers.map(({ ip }) => ip),
+    );
+    for (const key of keys) await biller.kv.counter(key).delete();
+    await run(200_000);
+    for (const { kv } of writers) for (const key of keys) await kv.counter(key).add(2);
+    cut[Symbol.dispose]();
+    await run(70_000);
+    expect(await Promise.all(nodes.map(sumAt))).toEqual([4000, 4000, 4000]);
+    await run(420_000);
+    expect(await Promise.all(nodes.map(sumAt))).toEqual([4000, 4000, 4000]);
+    for (const node of nodes) expect(resetsAt(node)).toBeLessThan(1000);
+  },
+);
+
+test('a burst of deletes reaches the other members within a second', async () => {
+  const [a, b] = await cluster.startMany(2);
+  for (const at of range(6000)) await a.kv.counter(`${at}`).add(1);
+  await run(65_000);
+  expect(await sumAt(b)).toBe(6000);
+  for (const at of range(6000)) await a.kv.counter(`${at}`).delete();
+  await run(1000);
+  expect(await b.kv.counters()).toEqual([]);
+});
+
+test('at the limit of shares, a new one is refused, and every total survives the cure', async () => {
+  const [node] = await cluster.startMany(1);
+  const keys = keysOf(100);
+  for (const key of keys) await abandon(node, key, 99);
+  expect(await refusalOf(node.kv.counter(keys[0]).add(1))).toMatch(
+    /^ML_KV_STORE_FULL.*add the total again/,
+  );
+  for (const { key, total } of await node.kv.counters()) {
+    await node.kv.counter(key).delete();
+    await node.kv.counter(key).add(total);
+  }
+  await node.kv.counter(keys[0]).add(1);
+  expect(await sumAt(node)).toBe(100 * 99 + 1);
+});
+
+test('beyond the limit of recent deletes, a delete is refused until they have aged', async () => {
+  const [node] = await cluster.startMany(1);
+  const keys = keysOf(130);
+  for (const key of keys) await abandon(node, key, 100);
+  const refusals = [];
+  for (const key of keys) refusals.push(await refusalOf(node.kv.counter(key).delete()));
+  const refused = refusals.filter(Boolean);
+  expect(refused[0]).toMatch(/^ML_KV_STORE_FULL.*try again in six minutes/);
+  expect(await sumAt(node)).toBe(100 * refused.length);
+  await run(360_000);
+  for (const key of keys) await node.kv.counter(key).delete();
+  expect(await sumAt(node)).toBe(0);
+});
+
+test('a script that runs for seconds forgets the amounts of old deletes too', async () => {
+  const valuesFile = memoryFile();
+  for (const life of range(3)) {
+    const node = await cluster.start({ more: { valuesFile } });
+    const keys = keysOf(20).map((key) => `${key}${life}`);
+    if (life > 0) expect(resetsAt(node)).toBeLessThan(1100);
+    for (const key of keys) await abandon(node, key.replace('/', `/${life + 1}0`), 100);
+    for (const { key } of await node.kv.counters()) await node.kv.counter(key).delete();
+    await cluster.settle(node.kv.shutdown());
+    await run(600_000);
+  }
+});
