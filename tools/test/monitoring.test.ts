@@ -12,7 +12,9 @@ test.for(['deploy/prometheus/alerts.yaml', 'deploy/grafana/ml-server.json'])(
   (path) => {
     const used = read(path).match(/\b(?:memberlist|ml|pyroscope)_\w+\b/g) ?? [];
     expect(used.length).toBeGreaterThan(0);
-    const unknown = used.filter((name) => !documented.has(name.replace(/_bucket$/, '')));
+    const unknown = used.filter(
+      (name) => !documented.has(name.replace(/(?<=_seconds)_(bucket|count)$/, '')),
+    );
     expect(unknown).toEqual([]);
   },
 );

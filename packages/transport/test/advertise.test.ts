@@ -67,7 +67,7 @@ describe('the advertised address', () => {
 
   test('must be configured on a machine without addresses', () => {
     expect(() => advertisedOf({ bindAddress: '0.0.0.0', interfaces: [] })).toThrow(
-      /advertise-addr/,
+      /the option advertiseAddress/,
     );
   });
 });

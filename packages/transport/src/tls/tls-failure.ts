@@ -99,7 +99,9 @@ export function explainTlsFailure(
       reasonOf(refusal) ?? 'the certificate of the peer is invalid; check it with `openssl verify`';
     return new TlsHandshakeError(`${reason} (${refusal})`, { cause });
   }
-  const detail = opensslReason(cause) ?? cause.message.trim();
+  // Node.js appends advice to trust the system's CAs, which would admit strangers to a cluster.
+  const detail =
+    opensslReason(cause) ?? cause.message.replace(/;[^;]*--use-system-ca.*/s, '').trim();
   const reason = REFUSALS.test(detail) ? advice.refused : reasonOf(errorCode(cause));
   const message = reason === undefined ? detail : `${reason} (${detail})`;
   return new TlsHandshakeError(message, { cause });

@@ -156,9 +156,13 @@ function checkKeyPair({ tlsCertPath, tlsKeyPath }: TlsConfig): void {
     );
   }
   if (tlsKeyPath === '')
-    throw new TlsConfigError('tls-cert-path is set but tls-key-path is not; set both');
+    throw new TlsConfigError(
+      'the option tls.certPath is set but the option tls.keyPath is not; set both',
+    );
   if (tlsCertPath === '')
-    throw new TlsConfigError('tls-key-path is set but tls-cert-path is not; set both');
+    throw new TlsConfigError(
+      'the option tls.keyPath is set but the option tls.certPath is not; set both',
+    );
 }
 
 /**

@@ -79,14 +79,14 @@ describe('binding', () => {
     const options = { ...loopback, bindAddresses: ['localhost:1'], secret: 'plaintext' };
     const opening = createTcpTransport({ ...options, runtime });
     await expect(opening).rejects.toThrow(BindError);
-    await expect(opening).rejects.toThrow(/"localhost:1".*bind-addr/);
+    await expect(opening).rejects.toThrow(/"localhost:1".*the option bindAddresses/);
   });
 
   test('to a port in use fails and says what to do', async () => {
     const { port } = await freePort();
     const other = await listening(port, '127.0.0.1');
     const opening = createTcpTransport({ ...loopback, bindPort: port, runtime });
-    await expect(opening).rejects.toThrow(/127\.0\.0\.1:\d+.*bind-port/);
+    await expect(opening).rejects.toThrow(/127\.0\.0\.1:\d+.*the option bindPort/);
     other.close();
   });
 
@@ -119,7 +119,7 @@ describe('binding', () => {
   test('without a private address fails and asks for an advertise address', async () => {
     const options = { ...loopback, bindAddresses: [], secret: 'plaintext' };
     const opening = createTcpTransport({ ...options, runtime, interfaces: [] });
-    await expect(opening).rejects.toThrow(/advertise-addr/);
+    await expect(opening).rejects.toThrow(/the option advertiseAddress/);
   });
 
   test('ends when the transport is closed', async () => {

@@ -175,7 +175,7 @@ describe('with tlsAllowedNames', () => {
     await until(() => member.count('ml_tcp_transport_inbound_rejected_total', 'handshake') === 1);
     expect(member.log.lines[0]?.fields).toMatchObject({
       err: expect.stringMatching(
-        /for DNS:member\.test, and none of that is in -cluster\.tls-allow/,
+        /for DNS:member\.test, and none of that is in the option tls.allowedNames/,
       ),
     });
     friend.transport.sendPacket(member.transport.advertised, Uint8Array.of(2));
@@ -189,12 +189,12 @@ describe('with tlsAllowedNames', () => {
       ...withTls('member', { tlsServerName: 'member.test' }),
       ...onlyThisIp,
     });
-    expect(await dial(client, server)).toMatch(/^tls: .*-cluster\.tls-allowed-names/);
+    expect(await dial(client, server)).toMatch(/^tls: .*the option tls.allowedNames/);
   });
 
   test.each([
     ['named', 'member.test', /^connected/],
-    ['named', 'other.test', /^tls: .*-cluster\.tls-allowed-names/],
+    ['named', 'other.test', /^tls: .*the option tls.allowedNames/],
     ['stranger', '127.0.0.1', /^tls: .*not issued by a trusted CA/],
   ])(
     'tlsInsecureSkipVerify skips only the dialled address: "%s" where %s is allowed',
@@ -210,8 +210,11 @@ describe('with tlsAllowedNames', () => {
 });
 
 test.each([
-  [{ requireClientCertificate: true }, /TLS is off; set -memberlist\.tls-enabled/],
-  [{ ...withTls('member', { tlsCaPath: '' }), tlsAllowedNames: ['a'] }, /tls-ca-path is not set/],
+  [{ requireClientCertificate: true }, /TLS is off; set the option tlsEnabled/],
+  [
+    { ...withTls('member', { tlsCaPath: '' }), tlsAllowedNames: ['a'] },
+    /the option tls.caPath is not set/,
+  ],
 ])('a setting that would keep nobody out is refused at the start: %j', async (options, reason) => {
   const opening = createTcpTransport({ ...loopback, ...options, runtime: nodeRuntime() });
   await expect(opening).rejects.toThrow(reason);
@@ -230,12 +233,12 @@ describe('TLS files', () => {
   const runtime = nodeRuntime();
 
   test.each([
-    ['tlsCertPath', 'missing.pem', /missing\.pem \(-memberlist\.tls-cert-path\)/],
-    ['tlsKeyPath', 'missing.pem', /missing\.pem \(-memberlist\.tls-key-path\)/],
-    ['tlsCaPath', 'missing.pem', /missing\.pem \(-memberlist\.tls-ca-path\)/],
-    ['tlsCaPath', 'empty.pem', /empty\.pem \(-memberlist\.tls-ca-path\) holds no PEM certificate/],
-    ['tlsCertPath', 'member-key.pem', /tls-cert-path\) holds no PEM certificate/],
-    ['tlsKeyPath', 'member.pem', /tls-key-path\) holds no PEM private key/],
+    ['tlsCertPath', 'missing.pem', /missing\.pem \(the option tls.certPath\)/],
+    ['tlsKeyPath', 'missing.pem', /missing\.pem \(the option tls.keyPath\)/],
+    ['tlsCaPath', 'missing.pem', /missing\.pem \(the option tls.caPath\)/],
+    ['tlsCaPath', 'empty.pem', /empty\.pem \(the option tls.caPath\) holds no PEM certificate/],
+    ['tlsCertPath', 'member-key.pem', /the option tls.certPath\) holds no PEM certificate/],
+    ['tlsKeyPath', 'member.pem', /the option tls.keyPath\) holds no PEM private key/],
     ['tlsKeyPath', 'named-key.pem', /cannot be used together/],
   ])('%s = %s is refused at the start', async (setting, file, message) => {
     const options = withTls('member', { [setting]: tlsFixture(file) });

@@ -42,10 +42,10 @@ describe('TLS settings', () => {
   test('need a certificate and its key', () => {
     expect(() => policy({ tlsCertPath: '', tlsKeyPath: '' })).toThrow(TlsConfigError);
     expect(() => policy({ tlsKeyPath: '' })).toThrow(
-      /tls-cert-path is set but tls-key-path is not/,
+      /the option tls.certPath is set but the option tls.keyPath is not/,
     );
     expect(() => policy({ tlsCertPath: '' })).toThrow(
-      /tls-key-path is set but tls-cert-path is not/,
+      /the option tls.keyPath is set but the option tls.certPath is not/,
     );
   });
 
