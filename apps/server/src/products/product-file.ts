@@ -46,6 +46,24 @@ export function chartOf(text: string): ProductFacts | undefined {
   return Object.values(PRODUCTS).find(({ name }) => isRecord(values) && isRecord(values[name]));
 }
 
+/** Keys that charts have for a component, or for all, and that no block of a product's configuration has. */
+const CHART_KEYS = [
+  'replicas',
+  'replicaCount',
+  'resources',
+  'image',
+  'extraArgs',
+  'structuredConfig',
+];
+
+/** Whether these are the values of a chart. Those that set only the pods have no block of the product's name. */
+export function isHelmValues(text: string): boolean {
+  const [values] = looseDocuments(text);
+  const blocks = Object.values(isRecord(values) ? values : {}).filter(isRecord);
+  const hasChartKey = blocks.some((block) => CHART_KEYS.some((key) => key in block));
+  return hasChartKey || chartOf(text) !== undefined;
+}
+
 /** @throws {ConfigError} for mistakes of syntax, with their lines */
 export function parseYaml(given: string, where = ''): unknown {
   const text = quoteAddresses(given);

@@ -3,6 +3,9 @@ import { MlError } from '@ml/runtime';
 import type { SimNode } from '../world/servers/member.ts';
 import type { Sample } from './findings.ts';
 
+/** Pyroscope's criterion for healthy gossip: the oldest heartbeat stays below one period plus this. */
+export const PROPAGATION_MS = 15_000;
+
 /** The age of the oldest heartbeat of a live node, and the sizes of the rings. */
 export function ringFigures(
   live: readonly SimNode[],

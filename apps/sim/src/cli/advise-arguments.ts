@@ -6,6 +6,7 @@ import type { KnownCluster } from '../studies/advise/known-cluster.ts';
 import { MAX_NODES } from '../studies/advise/plan.ts';
 import { simSection } from '../world/servers/config.ts';
 import type { Flags, FlagTable } from './flags.ts';
+import { productFlags } from './product-input.ts';
 
 /** The arguments of `ml-sim advise`. */
 export interface AdviseArguments {
@@ -35,13 +36,10 @@ export const adviseFlags: FlagTable = {
     value: 'URL',
     help: 'An ml-server in the cluster. It knows members, rings, zones and settings.',
   },
-  'product-config': {
-    value: 'FILE|URL',
-    help: 'The configuration of Pyroscope, Mimir, Loki or Tempo.',
-  },
+  ...productFlags,
   nodes: {
     value: 'N',
-    help: `Number of members, at most ${MAX_NODES}. Required without --observer.`,
+    help: `Number of members, at most ${MAX_NODES}. Required without --observer or manifests.`,
   },
   zones: { value: 'N', help: 'Number of zones. Default 1.' },
   rtt: { value: '1ms', help: 'Round-trip time between two nodes. Default 1ms.' },
@@ -106,7 +104,7 @@ export function adviseArguments(flags: Flags, known?: KnownCluster): AdviseArgum
 function conditionsOf(flags: Flags, known: Partial<Conditions>): Conditions {
   if (flags.text('nodes') === undefined && known.nodes === undefined) {
     throw new SimUsageError(
-      'advise needs --nodes, the number of members in the cluster, or --observer',
+      'advise needs --nodes, the number of members in the cluster, or --observer, or manifests as --product-config',
     );
   }
   const nodes = numberOf(flags, 'nodes', known.nodes ?? 0);
@@ -118,7 +116,7 @@ function conditionsOf(flags: Flags, known: Partial<Conditions>): Conditions {
   if (zoneRttMs !== undefined && zones === 1) {
     throw new SimUsageError('--zone-rtt applies to nodes in different zones: give --zones too');
   }
-  // --nodes beside --observer asks about the same cluster at another size.
+  // --nodes beside --observer or manifests asks about the same cluster at another size.
   const scaled = (instances: number): number =>
     Math.ceil((instances * nodes) / (known.nodes ?? nodes));
   const instances = known.instances && scaled(known.instances);

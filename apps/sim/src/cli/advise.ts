@@ -8,12 +8,13 @@ import {
   oldestAllowedMs,
   recommendedOf,
 } from '../studies/advise/choose.ts';
-import { areDefault, flagsOf, yamlOf } from '../studies/advise/knobs.ts';
+import { areDefault, flagsOf } from '../studies/advise/knobs.ts';
 import type { SeriesResult } from '../studies/advise/measure-settings.ts';
 import { modelMeasure } from '../studies/advise/model-settings.ts';
 import { type Plan, planFor } from '../studies/advise/plan.ts';
 import { search } from '../studies/advise/search.ts';
 import { changedFlags, trySingleFlags } from '../studies/advise/single-flag.ts';
+import { formsOf, type Target } from '../studies/advise/target.ts';
 import { type AdviseArguments, adviseArguments, adviseFlags } from './advise-arguments.ts';
 import type { Command } from './command.ts';
 import { Flags } from './flags.ts';
@@ -37,7 +38,7 @@ export const adviseCommand: Command = {
   flags: adviseFlags,
   run: async (argv, context) => {
     const flags = new Flags('advise', argv, adviseFlags);
-    const known = await knownCluster(flags);
+    const known = await knownCluster(flags, context);
     const given = adviseArguments(flags, known);
     const { conditions, current } = given;
     const workers = workersOf(flags, conditions.nodes < LEAST_PARALLEL_NODES ? 1 : undefined);
@@ -54,7 +55,8 @@ export const adviseCommand: Command = {
     const advice = choose(found.rows, limits);
     const single =
       advice?.type === 'keep' ? undefined : await trySingleFlags(plan, limits, measure);
-    const evidence = { single, measured: known?.measured };
+    const target = { grafana: conditions.grafana, product: known?.product, flags: known?.flags };
+    const evidence = { single, measured: known?.measured, target };
     const result = {
       ...found,
       complete: found.complete && (advice?.type === 'keep' || single !== undefined),
@@ -114,9 +116,10 @@ function jsonText(
     readonly result: SeriesResult;
     readonly limits: Limits;
     readonly revision: string;
+    readonly target: Target;
   },
 ): string {
-  const { given, result, limits, revision, single, measured } = found;
+  const { given, result, limits, revision, single, measured, target } = found;
   const rows = new Map(
     [...result.rows, ...(single?.tried ?? [])].map((row) => [row.settings.join(), row]),
   );
@@ -148,8 +151,7 @@ function jsonText(
           : {
               type: advice?.type,
               settings: recommended.settings,
-              flags: flagsOf(recommended.settings),
-              yaml: yamlOf(recommended.settings),
+              ...formsOf(recommended.settings, target),
             },
     },
     undefined,

@@ -12,7 +12,7 @@ test.each(Object.keys(CHARTS))(
     const { product, workloads } = productWorkloads(workloadsIn(rendered(CHARTS[name])), undefined);
     const yaml = scenarioText(renderedDeployment(product, workloads, undefined));
     const { verdicts, undecided } = await runScenario(readScenario(name, yaml));
-    expect(verdicts).toHaveLength(7);
+    expect(verdicts).toHaveLength(8);
     expect([...undecided, ...verdicts.filter(({ held }) => !held)]).toEqual([]);
   },
 );

@@ -76,10 +76,22 @@ ingester: { lifecycler: { tokens_file_path: /SECRET, final_sleep: 0s } }`);
     expect(await failed(['memberlist.rejoin_interval=1m'])).toEqual([]);
   });
 
+  test('writes a scenario that finds slow gossip, and names it', async () => {
+    const slow = 'gossip_interval: 5s, gossip_nodes: 1, retransmit_factor: 1';
+    const { out } = await init(`pyroscopedb: {}\nmemberlist: { ${slow} }`);
+    const { verdicts, remedies } = await runScenario(readScenario('s', out));
+    expect(verdicts[0]).toMatchObject({
+      text: 'oldest heartbeat age < 20s between 30s and 1m59s',
+      held: false,
+    });
+    expect(remedies[0].fix).toMatch(/extraArgs.*--set memberlist.gossip_interval=200ms/);
+  });
+
   test.each([
     ['memberlist: {}', [], /add --product with one of/],
     ['memberlist: {}', ['--product', 'cortex'], /--product takes one of/],
-    ['pyroscope: { replicaCount: 3 }', [], /Helm values/],
+    ['pyroscope: { replicaCount: 3 }', [], /Helm values.*helm template/],
+    ['ingester: { replicas: 9 }\nstore_gateway: { replicas: 3 }', [], /Helm values/],
     [`schema_config: {}\ncommon:\n  replication_factor: \${RF:-2}`, [], /--expand-env/],
     [
       `schema_config: {}\ncommon:\n  replication_factor: \${RF}`,

@@ -13,9 +13,11 @@ const run = (scenario, set = []) =>
 /** Does what the printed remedies say, and nothing else. */
 function follow(scenario, text) {
   const all = (pattern) => [...text.matchAll(pattern)].map(([, found]) => found);
-  const sole = all(/has one replica, ([\w-]+),/g);
   const changes = all(/give its group (\{.*?\})/g).map((one) => parse(one));
-  const nodes = scenario.nodes.map((group) => ({ ...group, ...changes[sole.indexOf(group.name)] }));
+  const nodes = scenario.nodes.map((group) => ({
+    ...group,
+    ...changes.find(({ name }) => name === group.name.replace(/-0$/, '')),
+  }));
   const timeline = [
     ...scenario.timeline,
     ...all(/In the scenario's timeline: (.*)/g).map((one) => parse(one)),
@@ -26,6 +28,7 @@ function follow(scenario, text) {
 const group = (component, count) => ({ name: component, component, count, zones: ['a', 'b', 'c'] });
 const v1 = [group('distributor', 2), group('querier', 2), group('ingester', 3)];
 const REPLICATED = { 'distributor.replication-factor': 3 };
+const SLOW = { gossip_interval: '5s', gossip_nodes: 1, retransmit_factor: 1 };
 const LOST_ZONE = {
   duration: '3m',
   timeline: [{ at: '80s', kill: 'zone a', for: '20s' }],
@@ -73,6 +76,26 @@ test.each([
     ),
     [/binary has one replica/, /ingester ring/],
   ],
+  [
+    'a replication factor above the pod count',
+    {
+      ...SINGLE,
+      config: { ...REPLICATED, 'storage.backend': '' },
+      assert: ['writes succeed at end'],
+    },
+    [/ingester ring has replication factor 3 but only 1 instance,/],
+  ],
+  [
+    'slow gossip',
+    {
+      nodes: v1,
+      config: { memberlist: SLOW },
+      duration: '3m',
+      timeline: [],
+      assert: ['oldest heartbeat age < 20s after 30s'],
+    },
+    [/Gossip is too slow: .* with a period of 5s/],
+  ],
   ['factor 1', { ...LOST_ZONE, nodes: v1 }, [/ingester ring has replication factor 1/]],
   [
     'one distributor',
@@ -93,7 +116,7 @@ test.each([
   expect(runHtml(result)).toContain(result.remedies[0].cause);
   const text = summaryText(result, false, { command: 'ml-sim run s', lines: [] });
   for (const [, setting] of text.matchAll(/--set (\S+)/g))
-    expect(text).toContain(`Helm's values: pyroscope.structuredConfig.${setting}`);
+    expect(text).toContain(` pyroscope.structuredConfig.${setting}`);
   expect(text).toMatch(/^failed: .*\ncause {2}.*\nremedy /);
   const cured = await follow(scenario, text);
   expect([cured.verdicts.filter(({ held }) => !held), cured.remedies]).toEqual([[], undefined]);
@@ -101,6 +124,14 @@ test.each([
 
 test.each([
   ['an outage that no assertion is about', { assert: ['writes succeed at end', 'members == 99'] }],
+  [
+    'a heartbeat that a partition has made old',
+    {
+      config: { 'memberlist.gossip_nodes': 2 },
+      timeline: [{ at: '80s', partition: ['zone a', 'rest'], for: '30s' }],
+      assert: ['oldest heartbeat age < 20s after 30s'],
+    },
+  ],
   [
     'the loss of two zones',
     { config: REPLICATED, timeline: [{ at: '80s', kill: ['zone a', 'zone c'], for: '20s' }] },

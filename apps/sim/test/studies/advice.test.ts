@@ -88,6 +88,20 @@ describe('the advice', () => {
     expect(text).toContain(flagsOf(CHEAP).join(' '));
   });
 
+  test.each([
+    [false, /the traffic is high: -ring.heartbeat-vectors .* -ring.heartbeat-period/],
+    [true, /the traffic is high: .* a longer heartbeat period/],
+  ])('says what saves traffic only if that is high (Grafana: %s)', (grafana, pattern) => {
+    const textAt = (bytesS: number) =>
+      adviceText(
+        [row(DEFAULT_SETTINGS, { bytesS })],
+        { ...LIMITS, bytesS: undefined },
+        { target: { grafana } },
+      );
+    expect(textAt(4_700_000)).toMatch(pattern);
+    expect(textAt(30_000)).not.toContain('traffic');
+  });
+
   test('cannot be given before the current settings were measured', () => {
     expect(adviceText([row(FAST)], LIMITS)).toContain('no recommendation');
   });

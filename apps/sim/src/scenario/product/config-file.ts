@@ -1,6 +1,6 @@
 import { errorMessage, MlError } from '@ml/runtime';
 import { isRecord } from '@ml/runtime/internal';
-import { chartOf, type ProductName, parseYaml, productIn, unwrap } from '@ml/server/internal';
+import { isHelmValues, type ProductName, parseYaml, productIn, unwrap } from '@ml/server/internal';
 import { SimUsageError } from '../../errors.ts';
 import { type ConfigTree, memberlistBlock } from '../config-tree.ts';
 import { YAML_PATHS } from '../option-names.ts';
@@ -50,6 +50,14 @@ export function unreadable(cause: unknown): SimUsageError {
   return new SimUsageError(reason, { cause });
 }
 
+/** Helm values lack the settings and flags that their chart adds, so any answer from them could be wrong. @throws {SimUsageError} */
+export function refuseHelmValues(text: string): void {
+  if (!isHelmValues(text)) return;
+  throw new SimUsageError(
+    'these are Helm values, which lack what the chart sets. Run "helm template RELEASE CHART --values FILE > manifests.yaml" and give manifests.yaml, or give the running configuration of a distributor',
+  );
+}
+
 /**
  * Parses a product's configuration. A variable becomes `$NAME`, which is an error only in a setting that is used.
  * @returns `unknown`: the keys of `memberlist` that were dropped, as those of a newer dskit.
@@ -59,11 +67,7 @@ export function parseProductFile(
   text: string,
   product: string,
 ): { readonly tree: ConfigTree; readonly unknown: readonly string[] } {
-  if (chartOf(text) !== undefined) {
-    throw new SimUsageError(
-      'these are Helm values, which lack what the chart sets: give the running configuration of a distributor, or the output of helm template',
-    );
-  }
+  refuseHelmValues(text);
   const owner = productIn(text);
   if (owner !== undefined && owner.name !== product)
     throw new SimUsageError(`this is a configuration of ${owner.name}, not of ${product}`);

@@ -10,10 +10,14 @@ import {
   recommendedOf,
   shownRows,
 } from './choose.ts';
-import { areDefault, flagsOf, KNOBS, nameOf, yamlOf } from './knobs.ts';
+import { areDefault, KNOBS, nameOf } from './knobs.ts';
 import type { MeasuredAge } from './known-cluster.ts';
 import type { Measured } from './measure.ts';
 import { changedFlags, type SingleFlags } from './single-flag.ts';
+import { pasteLines, savingsText, type Target } from './target.ts';
+
+/** From this traffic of each node on, the advice says how to save some, even without a budget. */
+const HIGH_BYTES_S = 100_000;
 
 /** As in bench/results/advise.md. */
 export const DSKIT_ERROR: string =
@@ -28,13 +32,15 @@ const NOT_MODELLED =
 export interface Evidence {
   readonly single?: SingleFlags | undefined;
   readonly measured?: MeasuredAge | undefined;
+  /** Default: a Grafana product of which nothing else is known. */
+  readonly target?: Target;
 }
 
 /** The recommendation as text: the verdict, what to paste if anything is to change, and a table of the settings. */
 export function adviceText(
   rows: readonly Measured[],
   limits: Limits,
-  { single, measured }: Evidence = {},
+  { single, measured, target = { grafana: true } }: Evidence = {},
 ): string {
   const advice = choose(rows, limits);
   if (advice === undefined) return 'no recommendation: the current settings were not measured\n';
@@ -58,8 +64,11 @@ export function adviceText(
     ...(isUnexplained ? [NOT_MODELLED] : []),
     `expected: oldest heartbeat ${seconds(recommended.oldestMs)} (limit ${seconds(oldestAllowedMs(limits))}), p99 ${seconds(recommended.p99Ms)}, ${kilobytes(recommended.bytesS)} per node`,
     ...(recommended.seeds < 3 ? ['this rests on fewer than three seeds, and may be noise'] : []),
+    ...(recommended.bytesS > Math.min(HIGH_BYTES_S, limits.bytesS ?? HIGH_BYTES_S)
+      ? [`the traffic is high: ${savingsText(target)}`]
+      : []),
     ...(single ? [singleFlagLine(single, limits)] : []),
-    ...(recommended === advice.current ? [] : pasteLines(recommended)),
+    ...(recommended === advice.current ? [] : ['', ...pasteLines(recommended.settings, target)]),
     '',
     tableOf(shown, limits, advice),
     `shown: the settings that no other of the ${rows.length} beats in p99, oldest heartbeat, bytes and CPU`,
@@ -84,17 +93,6 @@ function singleFlagLine({ cheapest, tried }: SingleFlags, limits: Limits): strin
   const [flag] = changedFlags(settings, limits.current);
   const budget = failures(cheapest, limits).length > 0 ? ', over the budget' : '';
   return `cheapest single flag that meets the criterion: ${flag} (oldest heartbeat ${seconds(oldestMs)}, ${kilobytes(bytesS)} per node${budget})`;
-}
-
-function pasteLines({ settings }: Measured): readonly string[] {
-  return [
-    '',
-    'give every member these flags:',
-    `  ${flagsOf(settings).join(' ')}`,
-    '',
-    "or this YAML, which in Helm's values goes below <product>.structuredConfig:",
-    yamlOf(settings).trimEnd(),
-  ];
 }
 
 function tableOf(rows: readonly Measured[], limits: Limits, advice: Advice): string {
@@ -148,7 +146,6 @@ function adviceLines(advice: Advice, limits: Limits): readonly string[] {
       return [
         'no setting that was tried meets the limits; the closest one, below, breaks these:',
         ...failures(advice.least, limits).map((text) => `  ${text}`),
-        'a longer heartbeat period or fewer tokens save more bytes than any of these settings',
       ];
   }
 }

@@ -1,11 +1,9 @@
+import { PROPAGATION_MS } from '../../checks/ring-figures.ts';
 import { seconds } from '../../format.ts';
 import { compared, isNoise } from './compare.ts';
 import type { Settings } from './knobs.ts';
 import type { Measured } from './measure.ts';
 import { paretoFront } from './pareto.ts';
-
-/** Pyroscope's criterion for healthy gossip: the oldest heartbeat stays below one period plus this. */
-export const PROPAGATION_MS = 15_000;
 
 /** What settings are judged by. */
 export interface Limits {

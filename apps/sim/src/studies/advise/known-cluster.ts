@@ -1,3 +1,4 @@
+import type { ProductName } from '@ml/server/internal';
 import type { Conditions } from './conditions.ts';
 import type { SettingValues } from './knobs.ts';
 
@@ -10,6 +11,9 @@ export interface MeasuredAge {
 
 /** What a configuration or an observer says about a real cluster. Flags fill in the rest, and win. */
 export interface KnownCluster {
+  readonly product?: ProductName | undefined;
+  /** The flags that its pods have, without their dashes. Undefined if they are not known. */
+  readonly flags?: ReadonlySet<string> | undefined;
   readonly conditions: Partial<Conditions>;
   readonly settings: Partial<SettingValues>;
   /** The age of the oldest heartbeat in the main ring, as an observer has measured it. */

@@ -1,3 +1,4 @@
+import { PRODUCTS } from '@ml/server/internal';
 import * as z from 'zod';
 import { most } from '../../checks/ring-figures.ts';
 import { SimUsageError } from '../../errors.ts';
@@ -75,6 +76,7 @@ export async function observedCluster(get: AskObserver): Promise<KnownCluster> {
   );
   const measured = await measuredAge(ask);
   return {
+    product: Object.values(PRODUCTS).find(({ title }) => title === ring.product)?.name,
     measured,
     conditions: {
       ...main,
@@ -95,7 +97,6 @@ export async function observedCluster(get: AskObserver): Promise<KnownCluster> {
       ...(isAssumed
         ? ['the observer has not seen the heartbeat period yet: give --heartbeat-period']
         : []),
-      ...(ring.product === 'Tempo' ? ['Tempo has no flags for these settings: use the YAML'] : []),
     ],
   };
 }

@@ -1,5 +1,5 @@
+import { PROPAGATION_MS } from '../../checks/ring-figures.ts';
 import type { HeartbeatWindow } from '../sweep/heartbeat-watch.ts';
-import { PROPAGATION_MS } from './choose.ts';
 import type { Conditions } from './conditions.ts';
 import {
   DEFAULT_SETTINGS,

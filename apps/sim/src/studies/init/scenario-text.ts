@@ -1,4 +1,5 @@
 import { stringify } from 'yaml';
+import { PROPAGATION_MS } from '../../checks/ring-figures.ts';
 import { durationText } from '../../format.ts';
 import { sum } from '../../mean.ts';
 import type { ConfigTree } from '../../scenario/config-tree.ts';
@@ -18,6 +19,8 @@ const MINUTE_MS = 60_000;
 const MAX_ROLLED = 6;
 /** What a pod's restart takes besides its configured waits: the leave, the join and the pause. */
 const RESTART_MS = 15_000;
+/** The pods have started and registered by then. */
+const STARTED_MS = 30_000;
 /** Its settings are those of each pod, which one configuration does not show. */
 const ZONE_ROUTING = 'memberlist.zone_aware_routing.enabled';
 
@@ -81,7 +84,7 @@ export function scenarioText(deployment: Deployment): string {
     stringify({ config: tree }).trimEnd(),
     'nodes:',
     ...groups.map((group) => groupLine(group, ownTree(group))),
-    ...faultLines(groups, rolled, waitsMs(setup), known.length > 0 || rules.zones.value),
+    ...faultLines(groups, rolled, setup, known.length > 0 || rules.zones.value),
   ];
   return `${lines.join('\n')}\n`;
 }
@@ -173,15 +176,19 @@ function waitsMs(setup: ProductSetup | undefined): number {
 function faultLines(
   groups: readonly Group[],
   rolled: readonly Group[],
-  waitMs: number,
+  setup: ProductSetup | undefined,
   hasZones: boolean,
 ): readonly string[] {
+  const waitMs = waitsMs(setup);
+  const periodMs = setup?.main.rules.periodMs.value ?? 0;
+  // In a small cluster, dskit's default gossip misses a heartbeat now and then. That alone harms no request.
+  const oldestMs = periodMs + Math.max(PROPAGATION_MS, periodMs + 5000);
   const names = rolled.flatMap(({ name, count }) =>
     count === 1 ? name : Array.from({ length: count }, (_, n) => `${name}-${n}`),
   );
   const restarts = (count: number): number =>
     Math.ceil((count * (waitMs + RESTART_MS)) / MINUTE_MS);
-  const rollout = restarts(1);
+  const rollout = Math.max(restarts(1), Math.ceil((STARTED_MS + 2 * oldestMs) / MINUTE_MS));
   const rolledZones = new Set(rolled.flatMap(({ zones }) => zones)).size;
   const isByZone =
     rolledZones > 1 &&
@@ -216,6 +223,12 @@ function faultLines(
     '  # A long partition. Sides that have forgotten each other need memberlist.rejoin_interval to reunite.',
     `  ${isAlone ? '# ' : ''}- { at: ${at(partition)}, partition: [${side}, rest], for: 10m }`,
     'assert:',
+    ...(periodMs > 0
+      ? [
+          '  # Before any fault: gossip is fast enough, and misses at most one heartbeat in a row.',
+          `  - oldest heartbeat age < ${durationText(oldestMs)} between ${durationText(STARTED_MS)} and ${durationText(rollout * MINUTE_MS - 1000)}`,
+        ]
+      : []),
     '  # During the rollout.',
     ...during(rollout, loss),
     '  # During that loss, and while the pods start again.',
