@@ -18,12 +18,11 @@ const ring = isWeb ? undefined : await joinRing({ kv, name: 'workers' });
 if (name.endsWith('-0')) await kv.values().set('setting', true);
 for (const one of stores) assert(await one.values().get('setting'), `${name} lacks a value`);
 console.log(JSON.stringify(kv.identity.addr));
-ring?.runPerKey(KEYS, count, { handover: { checkpointPrefix: 'offsets/' } });
+ring?.runPerKey(KEYS, count, { checkpoints: kv.values({ prefix: 'offsets/' }) });
 
-async function count(key, { signal }) {
-  const offsets = kv.values({ prefix: 'offsets/' });
-  let offset = (await offsets.get(key)) ?? 0;
+async function count(key, { signal, checkpoint, commit }) {
+  let offset = checkpoint ?? 0;
   for (; !signal.aborted; await sleep(250)) console.log(JSON.stringify({ key, offset: offset++ }));
   console.log(JSON.stringify({ aborted: key }));
-  await offsets.set(key, offset);
+  await commit(offset);
 }

@@ -3,7 +3,7 @@ import { describe, expect, onTestFinished, test } from 'vitest';
 import { cluster, KEYS, seeds } from './support/stores.ts';
 
 /** Two instances. The second runs `task` for one key, and `found` has the checkpoint that its successor starts with. */
-async function run(task, options) {
+async function run(task, { hasCheckpoints } = {}) {
   const { runtime, start } = cluster();
   const config = { numTokens: 8 };
   const stays = await start(1, [], { config });
@@ -14,20 +14,21 @@ async function run(task, options) {
   const read = () => stays.kv.values().get(name);
   const checkpoint = () => sleep(runtime, 3000).then(() => kv.values().set(name, 1));
   const seen = { hasEnded: false, found: [] };
-  stays.ring.runPerKey(keys, async () => seen.found.push(await read()), options);
+  const optionsAt = (one) => (hasCheckpoints ? { checkpoints: one.values({ prefix: 'at/' }) } : {});
+  stays.ring.runPerKey(keys, async () => seen.found.push(await read()), optionsAt(stays.kv));
   const tasks = ring.runPerKey(
     keys,
     async (key, { signal }) => {
       await task({ key, kv, ring, tasks, signal, checkpoint });
       seen.hasEnded = true;
     },
-    options,
+    optionsAt(kv),
   );
   await runtime.runFor(2000);
   return { runtime, seen, read };
 }
 
-describe.each([{}, { handover: { checkpointPrefix: 'at/' } }])('with %o', (options) => {
+describe.each([{}, { hasCheckpoints: true }])('with %o', (options) => {
   test.each(
     Object.entries({
       'only starts a shutdown': async ({ kv, checkpoint }) => {
@@ -52,7 +53,7 @@ describe.each([{}, { handover: { checkpointPrefix: 'at/' } }])('with %o', (optio
     const { runtime, seen, read } = await run(task, options);
     await runtime.runFor(22_000);
     expect([seen.hasEnded, await read()]).toEqual([true, 1]);
-    if (options.handover) expect(seen.found).toEqual([1]);
+    if (options.hasCheckpoints) expect(seen.found).toEqual([1]);
   });
 
   test('a task that races its work against an awaited shutdown gets a second', async () => {

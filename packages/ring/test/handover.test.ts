@@ -1,6 +1,6 @@
 import { memoryMetrics } from '@ml/metrics';
 import { describe, expect, test, vi } from 'vitest';
-import { aborted, consumers, HANDOVER, SHARDS } from './support/consumers.ts';
+import { aborted, consumers, SHARDS } from './support/consumers.ts';
 import { cluster, hostOf, seeds } from './support/stores.ts';
 import { workers } from './support/workers.ts';
 
@@ -93,7 +93,7 @@ test('of several that ask for one key at once, one starts at a time', async () =
 });
 
 test('a task shows for whom it waits, and whom it passes over at the timeout', async () => {
-  const world = consumers({ drainMs: 60_000, handover: { ...HANDOVER, timeoutMs: 5000 } });
+  const world = consumers({ drainMs: 60_000, handover: { timeoutMs: 5000 } });
   const { kv } = await world.start(1);
   await world.runtime.runFor(100);
   const metrics = memoryMetrics();
@@ -191,7 +191,7 @@ describe('refusals', () => {
     [{ timeout: 1 }, 'did you mean "timeoutMs"'],
     [{ timeoutMs: 0 }, 'timeoutMs is 0'],
     [{ name: 'a\nb' }, 'without control characters'],
-    [{ checkpointPrefix: 1 }, 'checkpointPrefix is 1'],
+    [{ checkpointPrefix: 'at/' }, 'Pass checkpoints: kv.values({ prefix: "at/" })'],
     [{ name: 'taken' }, 'give each call its own handover.name'],
   ])('%j', async (handover, message) => {
     const { ring } = await cluster().start(1, []);

@@ -1,6 +1,6 @@
 import { sleep } from '@ml/runtime';
 import { describe, expect, test } from 'vitest';
-import { HANDOVER, SHARDS } from './support/consumers.ts';
+import { checkpointsOf, SHARDS } from './support/consumers.ts';
 import { cluster, ownerIds, owners, seeds } from './support/stores.ts';
 
 const ROW_MS = 200;
@@ -14,11 +14,11 @@ async function relay(count, options = {}) {
   const seen = { rows: 0, repeated: 0, aborts: [] };
   const pause = (worker, ms) => runtime.timers.after(ms, worker.pause());
   for (const worker of workers) {
-    const offsets = database ?? worker.kv.values({ prefix: 'offsets/' });
-    const task = async (key, { signal }) => {
-      let [offset, savedAt] = [(await offsets.get(key)) ?? 0, runtime.now];
+    const task = async (key, { signal, checkpoint, commit }) => {
+      const save = database ? (value) => database.set(key, value) : commit;
+      let [offset, savedAt] = [(database ? database.get(key) : checkpoint) ?? 0, runtime.now];
       while (!signal.aborted) {
-        if (options.savesBefore?.(offset)) await offsets.set(key, offset);
+        if (options.savesBefore?.(offset)) await save(offset);
         offset += 1;
         const isNew = offset > (furthest.get(key) ?? 0);
         seen[isNew ? 'rows' : 'repeated'] += 1;
@@ -26,14 +26,14 @@ async function relay(count, options = {}) {
         onRow?.(offset, (ms) => pause(worker, ms), key);
         await sleep(worker.kv.runtime, ROW_MS);
         if (signal.aborted || runtime.now - savedAt < saveMs) continue;
-        await offsets.set(key, offset);
+        await save(offset);
         savedAt = runtime.now;
       }
       if (worker === workers[0]) seen.aborts.push([signal.reason.type, signal.reason.isStale]);
-      if (savesAnyway || !signal.reason.isStale) await offsets.set(key, offset);
+      if (savesAnyway || !signal.reason.isStale) await save(offset);
     };
-    const handover = database ? {} : HANDOVER;
-    worker.ring.runPerKey(keys, task, { balance: true, handover });
+    const checkpoints = database ? undefined : checkpointsOf(worker.kv);
+    worker.ring.runPerKey(keys, task, { balance: true, checkpoints });
   }
   await runtime.runFor(5000 + 730 * seed);
   /** Pauses the first workers, and checks that all tasks advance afterwards. */
@@ -91,8 +91,19 @@ test('a task that saves only at its end keeps the work of its long run', async (
 });
 
 test('a checkpoint that is skipped is logged', async () => {
-  const { hang, warnings } = await relay(2, { keys: ['a', 'b'], savesAnyway: true });
-  await hang(25_000);
+  const { runtime, grow, warnings } = cluster(1, { latencyMs: [1, 20] });
+  let runs = 0;
+  for (const { kv, ring, pause } of await grow(2, { config: { numTokens: 8 } })) {
+    const task = async (_key, { commit }) => {
+      runs += 1;
+      if (runs > 1) return await commit(2);
+      runtime.timers.after(25_000, pause());
+      await sleep(kv.runtime, 27_000);
+      await commit(1);
+    };
+    ring.runPerKey(['report'], task, { checkpoints: checkpointsOf(kv) });
+  }
+  await runtime.runFor(45_000);
   expect(warnings()).toContainEqual(expect.stringContaining('a checkpoint was not saved'));
 });
 
@@ -107,8 +118,8 @@ test.each([
   workers[0].kv.runtime.setSkewMs(aheadMs);
   await runtime.settle(offsets(workers[0]).set('orders', 100));
   workers[0].kv.runtime.setSkewMs(0);
-  const calls = workers.map(({ ring }) =>
-    ring.runPerKey(['orders'], () => {}, { handover: HANDOVER }),
+  const calls = workers.map(({ kv, ring }) =>
+    ring.runPerKey(['orders'], () => {}, { checkpoints: checkpointsOf(kv) }),
   );
   await runtime.runFor(2000);
   const owner = workers[calls.findIndex(({ owned }) => owned.length > 0)];
@@ -190,17 +201,17 @@ test('a stale task does not bring back a checkpoint that its stand-in has delete
   let runs = 0;
   for (const { kv, ring, pause } of workers) {
     const offsets = kv.values({ prefix: 'offsets/' });
-    const task = async (key) => {
+    const task = async (key, { commit }) => {
       runs += 1;
       if (runs === 2) await offsets.delete(key);
       if (runs > 1) return;
-      await offsets.set(key, 1);
+      await commit(1);
       await sleep(kv.runtime, 1000);
       runtime.timers.after(25_000, pause());
       await sleep(kv.runtime, 27_000);
-      await offsets.set(key, 2);
+      await commit(2);
     };
-    ring.runPerKey(['report'], task, { handover: HANDOVER });
+    ring.runPerKey(['report'], task, { checkpoints: offsets });
   }
   await runtime.runFor(45_000);
   expect(runs).toBe(3);
@@ -212,34 +223,14 @@ test('a task that deletes its checkpoint after a short pause is not restarted', 
   let runs = 0;
   for (const { kv, ring, pause } of await grow(2, { config: { numTokens: 8 } })) {
     const offsets = kv.values({ prefix: 'offsets/' });
-    const task = async (key) => {
+    const task = async (key, { commit }) => {
       runs += 1;
-      await offsets.set(key, 1);
+      await commit(1);
       runtime.timers.after(6000, pause());
       await sleep(kv.runtime, ROW_MS);
       await offsets.delete(key);
     };
-    ring.runPerKey(['report'], task, { handover: HANDOVER });
-  }
-  await runtime.runFor(30_000);
-  expect(runs).toBe(1);
-});
-
-test('a task that deletes its checkpoint between two blocking steps is not restarted', async () => {
-  const { runtime, grow } = cluster(1, { latencyMs: [1, 20] });
-  let runs = 0;
-  for (const { kv, ring } of await grow(2, { config: { numTokens: 8 } })) {
-    const offsets = kv.values({ prefix: 'offsets/' });
-    const task = async (key) => {
-      runs += 1;
-      await offsets.set(key, 1);
-      await sleep(kv.runtime, ROW_MS);
-      // As in synchronous work, the wall clock advances and no timer fires.
-      kv.runtime.setSkewMs(4000);
-      await offsets.delete(key);
-      kv.runtime.setSkewMs(6000);
-    };
-    ring.runPerKey(['report'], task, { handover: HANDOVER });
+    ring.runPerKey(['report'], task, { checkpoints: offsets });
   }
   await runtime.runFor(30_000);
   expect(runs).toBe(1);

@@ -17,3 +17,11 @@ export const WRITE_OPTIONS: OptionNames<WriteOptions> = {
   signal: true,
   durable: optionRules.boolean,
 };
+
+/** An option of a plain value's `set()` that only this package can name. */
+export const DATED_BY: unique symbol = Symbol('datedBy');
+
+export interface DatedWriteOptions extends WriteOptions {
+  /** Chooses the write's timestamp, in place of the time now. It may also skip the write, or repeat it later. */
+  readonly [DATED_BY]?: (write: (unixMs: number) => Promise<void>) => Promise<void>;
+}

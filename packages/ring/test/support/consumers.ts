@@ -3,7 +3,7 @@ import { joinRing } from '../../src/index.ts';
 import { cluster, hostOf, seeds } from './stores.ts';
 
 export const SHARDS = Array.from({ length: 12 }, (_, at) => `shard-${at}`);
-export const HANDOVER = { checkpointPrefix: 'offsets/' };
+export const checkpointsOf = (kv) => kv.values({ prefix: 'offsets/' });
 export const aborted = (signal) =>
   signal.aborted || new Promise((resolve) => signal.addEventListener('abort', resolve));
 
@@ -15,23 +15,27 @@ export function consumers({ seed = 1, link, drainMs = 1000, padding = '', ...opt
   const [faults, gaps] = [[], []];
   const taskOf =
     (kv) =>
-    async (key, { signal }) => {
+    async (key, { signal, checkpoint, commit }) => {
       const shard = shards.get(key);
-      const offsets = kv.values({ prefix: 'offsets/' });
       if (shard.runners.size > 0) faults.push(`${key} overlaps`);
       else if (shard.endedAt !== undefined) gaps.push(runtime.now - shard.endedAt);
       shard.runners.add(kv);
-      if (((await offsets.get(key))?.offset ?? 0) !== shard.offset) faults.push(`${key} is behind`);
+      if ((checkpoint?.offset ?? 0) !== shard.offset) faults.push(`${key} is behind`);
       await aborted(signal);
       await sleep(kv.runtime, drainMs);
-      await offsets.set(key, { offset: ++shard.offset, padding });
+      await commit({ offset: ++shard.offset, padding });
       shard.runners.delete(kv);
       shard.endedAt = runtime.now;
     };
   const open = async (at, via, store) => {
     const member = await world.openStore(at, via ? seeds(via) : [], store);
     const ring = await joinRing({ kv: member.kv, name: 'workers' });
-    const run = () => ring.runPerKey(SHARDS, taskOf(member.kv), { handover: HANDOVER, ...options });
+    const run = () =>
+      ring.runPerKey(SHARDS, taskOf(member.kv), {
+        checkpoints: checkpointsOf(member.kv),
+        handover: {},
+        ...options,
+      });
     const crash = () => {
       network.kill(hostOf(at));
       member.kv.runtime.pause();
