@@ -2,8 +2,9 @@ import { joinRing } from '@ml/ring';
 import { addr, linesAt, urlOf } from './log-store.ts';
 import { kv } from './member.ts';
 
-const { ZONE: zone } = process.env;
+const { ZONE: zone, INSTANCES = '3' } = process.env;
 const logs = await joinRing({ kv, name: 'logs', replicas: 3, instance: { addr, zone } });
+await logs.ready({ minInstances: Number(INSTANCES) });
 
 export const append = (stream: string, body: string): Promise<void> =>
   logs.write(stream, (to, { signal }) =>

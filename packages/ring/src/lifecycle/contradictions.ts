@@ -28,7 +28,8 @@ export function warnOfContradictions(instance: {
     );
   }
   const { zone } = identity;
-  if (config.zoneAwarenessEnabled === true && !zone) {
+  // Not in a ring whose instances keep data. Its reads allow for instances without a zone, and a new zone would move copies.
+  if (config.zoneAwarenessEnabled === true && !zone && config.unregisterOnShutdown !== false) {
     runtime.log.warn(
       { ring },
       'zone awareness is on, but this instance has no zone: give it one, or replicas may share a zone',

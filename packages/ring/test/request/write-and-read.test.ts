@@ -12,6 +12,7 @@ async function started(count, optionsOf = () => ({})) {
   }));
   for (const n of range(1, count)) await ring.start(n, [1, 2, 3]);
   await ring.time.runFor(30_000);
+  await ring.time.settle(ring.member(1).ready({ minInstances: count }));
   return ring;
 }
 
@@ -36,12 +37,50 @@ test('a read finds each write after a scale-up, and while an instance is down', 
   for (const n of range(4, 8)) await ring.start(n, [1]);
   await ring.time.runFor(30_000);
   await ring.end(2, 'shutdown');
+  await ring.time.settle(ring.member(8).ready({ minInstances: 8 }));
   for (const [key, holders] of stored) {
     const answers = await ring
       .member(8)
       .read(async ({ id }) => holders.some((one) => one.id === id));
     expect(answers, key).toContain(true);
   }
+});
+
+test('after a stop of all instances, a read rejects until all are back', async () => {
+  const ring = await started(5);
+  for (const n of range(1, 5)) await ring.end(n, 'shutdown');
+  for (const n of range(1, 3)) await ring.start(n, [1, 2, 3]);
+  const member = ring.member(1);
+  await ring.time.settle(member.ready());
+  const all = member.ready({ minInstances: 5, timeoutMs: 0 });
+  await ring.time.runFor(60_000);
+  await expect(member.read(async () => {})).rejects.toThrow('ring.ready({ minInstances })');
+  for (const n of [4, 5]) await ring.start(n, [1]);
+  await ring.time.settle(all);
+  expect(await member.read(async () => {})).toHaveLength(4);
+});
+
+test('a process that restarts while a zone is down can read', async () => {
+  const ring = await started(6, (n) => ({ instance: { zone: 'abc'[n % 3] } }));
+  for (const n of [3, 6]) await ring.end(n, 'close');
+  await ring.end(4, 'shutdown');
+  await ring.time.runFor(60_000);
+  await ring.start(4, [1]);
+  await ring.time.settle(ring.member(4).ready({ minInstances: 6 }));
+  expect(await ring.member(4).read(async () => {})).toHaveLength(4);
+});
+
+test('in two zones, a new instance waits for its keys too', async () => {
+  const ring = await started(4, (n) => ({ instance: { zone: 'ab'[n % 2] } }));
+  await ring.start(5, [1]);
+  await ring.time.runFor(10_000);
+  expect(ring.member(1).ring.instance('5').tokens.isEmpty).toBe(true);
+});
+
+test('no warning advises a zone', async () => {
+  const { start, warnings } = cluster();
+  await start(1, [], { replicas: 3 });
+  expect(warnings()).toEqual([]);
 });
 
 test('a Response that is not ok counts as a failure', async () => {
