@@ -1,5 +1,6 @@
 import { type FileHandle, open, rename, rm } from 'node:fs/promises';
 import { dirname } from 'node:path';
+import process from 'node:process';
 import { errorCode } from './errors.ts';
 
 /** With these codes, Windows, shared folders of virtual machines and some network shares refuse to open or sync a folder. */
@@ -47,4 +48,11 @@ export async function synced(
   } finally {
     await file.close();
   }
+}
+
+/** Why this process cannot sync any file; undefined if it can. Node's permission model refuses `fsync`, whatever it allows. */
+export function syncObstacle(): string | undefined {
+  return 'permission' in process
+    ? "Node's permission model forbids syncing a file to disk. Run Node without --permission, or use no such file"
+    : undefined;
 }

@@ -2,6 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { TestCluster } from '../support/cluster.ts';
 
 const MINUTE = 60_000;
+const FOR_A_DAY = { ttlMs: 24 * 60 * MINUTE };
 const keysAt = async ({ kv }) => (await kv.ephemeral().list()).map(({ key }) => key);
 const heldAt = ({ kv }) => kv.entry('ml/ephemeral')?.value.size ?? 0;
 
@@ -28,6 +29,33 @@ function eventsAt({ kv }) {
 }
 
 describe('a value with ttlMs', () => {
+  test('that is a default loses against a write, and replaces the value of a member that has gone', async () => {
+    const { cluster, nodes, wait } = await started();
+    const [a, b] = nodes.map(({ kv }) => kv.ephemeral(FOR_A_DAY));
+    await Promise.all([a.set('x', 1), b.setDefault('x', 0), nodes[2].kv.ephemeral().set('y', 'c')]);
+    await wait(2000);
+    await cluster.settle(nodes[2].kv.shutdown());
+    await wait(2000);
+    await b.setDefault('y', 'b');
+    await wait(2000);
+    expect((await a.list()).map(({ value }) => value)).toEqual([1, 'b']);
+  });
+
+  test.each([
+    [-MINUTE, 1],
+    [-20_000, 0],
+    [MINUTE, 0],
+  ])('of 30 s from a clock that is off by %i ms causes %i warnings', async (skewMs, count) => {
+    const { cluster, nodes, wait } = await started(2);
+    nodes[0].virtual.setSkewMs(skewMs);
+    for (const key of ['a', 'b']) await nodes[0].kv.ephemeral({ ttlMs: 30_000 }).set(key, 1);
+    await wait(2 * MINUTE);
+    const warnings = cluster.log.lines.filter(
+      ({ message, fields }) => message.includes('expired on arrival') && fields.node === 'node-2',
+    );
+    expect(warnings).toHaveLength(count);
+  });
+
   test('ends at its time at all members, and leaves nothing', async () => {
     const { nodes, wait } = await started();
     const events = eventsAt(nodes[1]);
@@ -139,7 +167,7 @@ describe('a value without ttlMs', () => {
       await wait(MINUTE);
       expect([events, await keysAt(writer)]).toEqual([['put untouched'], ['untouched']]);
       await wait(20 * MINUTE);
-      await writer.kv.ephemeral().setDefault('api', 3);
+      await writer.kv.ephemeral(FOR_A_DAY).setDefault('api', 3);
       await wait(2000);
       expect(await next.kv.ephemeral().get('api')).toBe(3);
     },
@@ -196,11 +224,11 @@ describe('a value without ttlMs', () => {
   });
 
   test.each([0, 5000])(
-    'can be a default of a new process with the same name, %i ms after its start',
+    'gives way to a default of a new process with the same name, %i ms after its start',
     async (delayMs) => {
       const config = { randomizeName: false };
       const { cluster, nodes, wait } = await started(2, { config });
-      await nodes[1].kv.ephemeral().setDefault('x', 'old');
+      await nodes[1].kv.ephemeral().set('x', 'old');
       await wait(2000);
       await cluster.settle(nodes[1].kv.close());
       const next = await cluster.start(
@@ -209,20 +237,20 @@ describe('a value without ttlMs', () => {
       );
       await wait(delayMs);
       expect(await cluster.settle(keysAt(next))).toEqual([]);
-      await cluster.settle(next.kv.ephemeral().setDefault('x', 'young'));
+      await cluster.settle(next.kv.ephemeral(FOR_A_DAY).setDefault('x', 'young'));
       await wait(3000);
       expect(await nodes[0].kv.ephemeral().get('x')).toBe('young');
     },
   );
 
-  test('that is a default from before the join replaces that of a member that has gone', async () => {
+  test('gives way to a default from before the join, if its member has gone', async () => {
     const { cluster, nodes, wait } = await started(2);
-    await nodes[1].kv.ephemeral().setDefault('x', 'old');
+    await nodes[1].kv.ephemeral().set('x', 'old');
     await wait(2000);
     await cluster.settle(nodes[1].kv.shutdown());
     const cut = cluster.network.partition(['10.0.0.3'], [nodes[0].ip]);
     const next = await cluster.start({ config: { join: ['10.0.0.1:7946'] } });
-    const written = next.kv.ephemeral().setDefault('x', 'young');
+    const written = next.kv.ephemeral(FOR_A_DAY).setDefault('x', 'young');
     await wait(1000);
     cut[Symbol.dispose]();
     await cluster.settle(written);
@@ -230,16 +258,9 @@ describe('a value without ttlMs', () => {
     expect(await nodes[0].kv.ephemeral().get('x')).toBe('young');
   });
 
-  test('that is a default loses against a write, and replaces the default of a member that has gone', async () => {
-    const { cluster, nodes, wait } = await started();
-    const [a, b, c] = nodes.map(({ kv }) => kv.ephemeral());
-    await Promise.all([a.set('x', 1), b.setDefault('x', 0), c.setDefault('y', 'c')]);
-    await wait(2000);
-    await cluster.settle(nodes[2].kv.shutdown());
-    await wait(2000);
-    await b.setDefault('y', 'b');
-    await wait(2000);
-    expect((await a.list()).map(({ value }) => value)).toEqual([1, 'b']);
+  test('cannot be a default, which could find the value of a process that has crashed', async () => {
+    const { nodes } = await started(1);
+    await expect(nodes[0].kv.ephemeral().setDefault('x', 1)).rejects.toThrow('call set() instead');
   });
 });
 

@@ -1,7 +1,7 @@
 import { type FileHandle, readFile, rm } from 'node:fs/promises';
 import { errorMessage } from '@ml/runtime';
 import { errorCode } from '@ml/runtime/internal';
-import { replaceFile } from '@ml/runtime/internal/node';
+import { replaceFile, syncObstacle } from '@ml/runtime/internal/node';
 import { TokensStoreError } from './errors.ts';
 import { formatTokens, parseTokens, type TokensStore } from './tokens-store.ts';
 
@@ -11,10 +11,12 @@ const MAX_FILE_BYTES = 64 * 1024 * 1024;
 /**
  * Persists tokens in a file, in dskit's format. The file is written as `<path>.tmp` and then renamed, so that a crash
  * cannot corrupt it. R-19
- * @throws {TokensStoreError} when the path is empty
+ * @throws {TokensStoreError} when the path is empty, or Node runs with `--permission`
  */
 export function tokensFile(path: string): TokensStore {
   if (path === '') throw new TokensStoreError('the path of the tokens file is empty');
+  const obstacle = syncObstacle();
+  if (obstacle) throw new TokensStoreError(`the tokens file ${path} cannot be saved: ${obstacle}`);
   const failure = (did: string, error: unknown): TokensStoreError =>
     new TokensStoreError(`could not ${did} the tokens file ${path}: ${errorMessage(error)}`, {
       cause: error,
