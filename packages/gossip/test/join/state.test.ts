@@ -99,6 +99,16 @@ test.each<[string, Partial<JoinFacts>, string]>([
     'alone',
   ],
   [
+    'only itself since DNS listed it after 20 s, and one silent seed for 45 s',
+    {
+      progress: { type: 'answered', count: 1 },
+      silentSeed: '10.0.0.2:1',
+      firstAnswerMs: 20_000,
+      upMs: 45_000,
+    },
+    'alone',
+  ],
+  [
     'another newcomer, while most seeds are silent',
     {
       progress: { type: 'answered', count: 2 },
