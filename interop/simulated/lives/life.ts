@@ -7,6 +7,8 @@ import { type Program, RECOVERY_MS, type Volume, World } from './world.ts';
 
 const STEPS_IN_A_LIFE = 10;
 const MAX_REPLICAS = 4;
+/** More writes than a tiny queue holds. */
+const BURST = 40;
 /** How many old files return at the end. */
 const LAST_RETURNS = 3;
 /** A rollout that makes no progress for this long after the last fault is given up. */
@@ -51,19 +53,19 @@ class Life implements Record<Step, () => unknown> {
     const packages = world.setup.isUpgraded ? library.previous : library.tested;
     this.#world = world;
     this.#library = library;
-    this.#program = { packages, calls: ['feeds'], schema: 1 };
+    this.#program = { packages, isPrevious: world.setup.isUpgraded, calls: ['feeds'], schema: 1 };
     this.#replicas = world.setup.replicas;
   }
 
   async run(): Promise<void> {
     const world = this.#world;
     const { setup, random } = world;
-    if (setup.join.includes('valueless')) await world.startValuelessSeeds();
+    if (setup.join.includes('valueless')) await world.startValuelessMembers();
     while (world.running.length < this.#replicas) this.#start();
     await this.#work(40_000);
     await this.#calm();
     if (setup.isUpgraded) {
-      await this.#rollOut({ packages: this.#library.tested });
+      await this.#rollOut({ packages: this.#library.tested, isPrevious: false });
       // The upgrade guide asks for this: the previous release does not record what its writes have replaced.
       this.#oldVolumes = [];
       await this.#calm();
@@ -123,8 +125,9 @@ class Life implements Record<Step, () => unknown> {
     const world = this.#world;
     this.#replicas = 1 + world.random.int(MAX_REPLICAS);
     while (world.running.length < this.#replicas) this.#start(this.#oldVolumes.shift());
+    const seedsFirst = world.running.toSorted((a, b) => Number(b.isSeed) - Number(a.isSeed));
     await this.#until(
-      Promise.all(world.running.slice(this.#replicas).map((pod) => this.#remove(pod))),
+      Promise.all(seedsFirst.slice(this.#replicas).map((pod) => this.#remove(pod))),
     );
   }
 
@@ -137,6 +140,38 @@ class Life implements Record<Step, () => unknown> {
     if (backup === undefined) return;
     await this.#until(this.#remove(pod));
     this.#start(backup);
+  }
+
+  /** Stops a pod gracefully, and starts another with its volume. */
+  async restart(): Promise<void> {
+    const pod = this.#anyPod();
+    if (pod === undefined || pod.runtime.paused) return;
+    await this.#until(pod.stop());
+    this.#start(pod.volume);
+  }
+
+  async restartSeeds(): Promise<void> {
+    const { random, running } = this.#world;
+    const seeds = running.filter(({ isSeed, runtime }) => isSeed && !runtime.paused);
+    const isCrash = random.int(2) === 0;
+    await this.#until(Promise.all(seeds.map((pod) => (isCrash ? pod.crash(0) : pod.stop()))));
+    await this.#work(pick(random, [0, 3000, 25_000]));
+    for (const { volume } of seeds) this.#start(pick(random, [volume, undefined]));
+  }
+
+  /** One pod makes many calls at one instant. */
+  burst(): void {
+    const client = this.#anyClient();
+    for (let done = 0; done < BURST; done++) void client?.work();
+  }
+
+  /** One pod deletes all counters of usage at once, as a billing job does, while all keep adding to them. */
+  async bill(): Promise<void> {
+    const addToAll = () => Promise.all(this.#clients().map((client) => client.addToUsage()));
+    void addToAll();
+    await this.#work(pick(this.#world.random, [1000, 5000]));
+    void this.#anyClient()?.deleteUsage();
+    void addToAll();
   }
 
   async stopAll(): Promise<void> {
@@ -243,15 +278,20 @@ class Life implements Record<Step, () => unknown> {
       await this.#work(250);
       const taken = () => world.running.length + (surge === 0 ? stopping() : 0);
       while (fresh.length < replicas && taken() < replicas + surge)
-        fresh.push(this.#start(freeVolumes.shift()));
+        fresh.push(this.#start(freeVolumes.shift(), fresh.length < world.setup.seedCount));
       const waitedMs = world.now - Math.max(world.changedAtMs, world.recoveredAtMs);
       if (world.policy === undefined && waitedMs > STALL_MS) return await this.#calm();
     }
   }
 
-  #start(volume: Volume = { text: undefined, knows: new Set() }): Pod {
+  /** @param isSeed by default, a pod is a seed if one is missing */
+  #start(
+    volume: Volume = { text: undefined, knows: new Set() },
+    isSeed = this.#world.running.filter((pod) => pod.isSeed).length < this.#world.setup.seedCount,
+  ): Pod {
     const world = this.#world;
-    return new Pod(world, this.#pods++, this.#program, world.setup.hasFiles ? volume : undefined);
+    const kept = world.setup.hasFiles ? volume : undefined;
+    return new Pod(world, this.#pods++, { program: this.#program, volume: kept, isSeed });
   }
 
   async #remove(pod: Pod): Promise<void> {
@@ -262,6 +302,11 @@ class Life implements Record<Step, () => unknown> {
   #anyPod(): Pod | undefined {
     const { random, running } = this.#world;
     return running[random.int(running.length || 1)];
+  }
+
+  #anyClient() {
+    const clients = this.#clients();
+    return clients[this.#world.random.int(clients.length || 1)];
   }
 
   #clients() {
@@ -296,6 +341,8 @@ class Life implements Record<Step, () => unknown> {
     world.isCalm = true;
     const all = [...world.handedOver, ...world.running.flatMap(({ knows }) => [...knows])];
     world.handedOver.clear();
+    for (const lost of new Set(world.ledger.operations).difference(new Set(all)))
+      world.ledger.stranded.add(lost);
     const contents = new Set<string | undefined>();
     for (const pod of world.running) {
       if (pod.state !== 'ready') {
@@ -306,6 +353,7 @@ class Life implements Record<Step, () => unknown> {
       pod.onSaved();
       const text = await world.time.settle(pod.client.readAll());
       await world.time.settle(pod.client.readEphemeral());
+      await world.time.settle(pod.client.compareWatch());
       if (text !== undefined && contents.add(text).size > 1)
         world.report(pod, {
           rule: RULES.diverged,

@@ -15,11 +15,14 @@ import { PORT, type Process, type Program, type Volume, type World } from './wor
 export const TASK_KEYS = 6;
 /** The shortest suspicion with dskit's settings. No member that hangs for less may be declared dead. */
 const SUSPICION_MS = 20_000;
+/** How long members that find no running cluster wait for one. */
+const FIRST_WAIT_MS = 15_000;
 
 export class Pod implements Process {
   readonly name: string;
   readonly ip: string;
   readonly program: Program;
+  readonly isSeed: boolean;
   readonly volume: Volume | undefined;
   readonly runtime;
   readonly knows: Knowledge;
@@ -30,6 +33,9 @@ export class Pod implements Process {
   client: Client | undefined;
   readonly circumstance: string | undefined;
   readonly #world: World<Pod>;
+  readonly #startedAtMs: number;
+  /** Its answers from DNS. */
+  readonly #lookups: { atMs: number; ips: readonly string[] }[] = [];
   #kv: MemberlistKv | undefined;
   #ring: JoinedRing | undefined;
 
@@ -37,18 +43,27 @@ export class Pod implements Process {
     return `10.0.${number >> 7}.${(number & 127) + 1}`;
   }
 
-  constructor(world: World<Pod>, number: number, program: Program, volume: Volume | undefined) {
+  constructor(
+    world: World<Pod>,
+    number: number,
+    { program, volume, isSeed }: Pick<Process, 'program' | 'volume' | 'isSeed'>,
+  ) {
     this.name = `pod-${number}`;
     this.ip = Pod.ipOf(number);
     this.program = program;
     this.volume = volume;
+    this.isSeed = isSeed;
+    this.#startedAtMs = world.now;
     this.runtime = world.time.node(this.name, { clockSkewMs: world.drawSkewMs() });
     this.knows = new Set(volume?.knows);
     this.#world = world;
     if (world.setup.join.includes('valueless')) this.circumstance = 'behind seeds without values';
+    if (world.setup.seedCount > 0) this.circumstance = 'if few pods are seeds';
     if (world.policy?.ips.includes(this.ip))
       this.circumstance = `${this.circumstance ?? ''} in a blocked rollout`.trim();
-    world.trace(`${this.name} starts at ${this.ip}${volume?.text ? ' with a file' : ''}`);
+    world.trace(
+      `${this.name} starts at ${this.ip}${isSeed ? ' as a seed' : ''}${volume?.text ? ' with a file' : ''}`,
+    );
     world.changedAtMs = world.now;
     const [first, ...others] = world.running.filter(({ client }) => client !== undefined);
     const common = [...(first?.knows ?? [])].filter((one) =>
@@ -67,6 +82,10 @@ export class Pod implements Process {
 
   onSaved(): void {
     for (const operation of this.knows) if (isSaved(operation)) this.volume?.knows.add(operation);
+  }
+
+  expect(operation: Operation): void {
+    void this.client?.expect(operation);
   }
 
   /** As SIGTERM. Never rejects. */
@@ -110,7 +129,12 @@ export class Pod implements Process {
   /** @param common what all running members knew when this one started */
   async #run(common: readonly Operation[]): Promise<void> {
     const world = this.#world;
-    const { setup, network, resolver } = world;
+    const { setup, network } = world;
+    const lookupAddresses = async (service: string) => {
+      const ips = world.lookUp(service);
+      this.#lookups.push({ atMs: world.now, ips });
+      return ips;
+    };
     const { packages } = this.program;
     const kv = packages.prepareMemberlistKv({
       name: this.name,
@@ -118,10 +142,11 @@ export class Pod implements Process {
       codecs: [tenantCodecOf(packages)],
       runtime: this.runtime,
       transport: network.transport({ host: this.ip, port: PORT }),
-      resolver,
+      resolver: { lookupAddresses, lookupSrv: async () => [] },
       tombstoneTimeoutMs: TOMBSTONE_TIMEOUT_MS,
       valuesFile: this.volume && this.#fileOn(this.volume),
       ...setup.limits,
+      ...setup.queues,
     });
     this.#kv = kv;
     await kv.start();
@@ -149,17 +174,31 @@ export class Pod implements Process {
     const world = this.#world;
     const { policy, running, setup } = world;
     const newcomers = running.filter(({ ip }) => policy?.ips.includes(ip)).length;
-    const old = running.length - newcomers;
+    const oldCount = running.length - newcomers;
     if (
       setup.join.join() === 'all' &&
       policy?.ips.includes(this.ip) &&
-      newcomers > old &&
-      old > 0
+      newcomers > oldCount &&
+      oldCount > 0
     ) {
-      world.report(this, { rule: UNDECIDABLE.outnumbered, detail: `${newcomers} against ${old}` });
+      world.report(this, {
+        rule: UNDECIDABLE.outnumbered,
+        detail: `${newcomers} against ${oldCount}`,
+      });
       // The two clusters are as the sides of a partition.
       world.fault(policy.untilMs - world.now);
       return;
+    }
+    const old = running.filter(({ client }) => client !== undefined);
+    if (setup.seedCount > 0 && world.now - this.#firstStartMs() >= FIRST_WAIT_MS) {
+      const holders = old.filter(({ knows }) => common.some((one) => knows.has(one)));
+      const isOutOfReach = (holder: Pod) => !this.#lists(holder) && !holder.#couldDialSeeds();
+      if (holders.length > 0 && holders.every(isOutOfReach)) {
+        world.report(this, { rule: UNDECIDABLE.undialled, detail: holders[0].name });
+        // The two clusters are as the sides of a partition.
+        world.fault(Math.max(setup.dnsCacheMs, (policy?.untilMs ?? 0) - world.now));
+        return;
+      }
     }
     for (const operation of common) {
       const holders = running.filter(({ knows }) => knows.has(operation));
@@ -169,13 +208,36 @@ export class Pod implements Process {
     }
   }
 
+  #lists({ ip }: Pod): boolean {
+    return this.#kv?.memberlist.members().some(({ address }) => address.host === ip) === true;
+  }
+
+  /** When the first of the running seeds started. The others end their wait with it. */
+  #firstStartMs(): number {
+    const seeds = this.#world.running.filter((pod) => pod.isSeed || pod === this);
+    return Math.min(...seeds.map((pod) => pod.#startedAtMs));
+  }
+
+  /** False if this pod hangs, if a policy keeps it from the running seeds, or if its lookups have not shown one in time. */
+  #couldDialSeeds(): boolean {
+    const { running, now, policy } = this.#world;
+    const isBlocked = ({ ip }: Pod) => policy?.ips.includes(ip) !== policy?.ips.includes(this.ip);
+    const seeds = running.filter((pod) => pod.isSeed && !isBlocked(pod) && !pod.runtime.paused);
+    if (this.runtime.paused || seeds.length === 0) return false;
+    const earlier = this.#lookups.filter(({ atMs }) => atMs < now - 1000);
+    // A pod that has stopped asking has no excuse.
+    const hasAsked = this.#lookups.some(({ atMs }) => now - atMs <= FIRST_WAIT_MS);
+    return !hasAsked || earlier.some(({ ips }) => seeds.some(({ ip }) => ips.includes(ip)));
+  }
+
   /** Whether a pod has hung until this one declared it dead. Only a Service that lists it could still tell that it has not crashed. */
-  #cannotTellFromCrashed({ ip, runtime, pausedAtMs }: Pod): boolean {
+  #cannotTellFromCrashed(holder: Pod): boolean {
+    const { runtime, pausedAtMs } = holder;
     return (
       this.#world.setup.join.join() === 'valueless' &&
       runtime.paused &&
       this.#world.now - pausedAtMs >= SUSPICION_MS &&
-      this.#kv?.memberlist.members().every(({ address }) => address.host !== ip) === true
+      !this.#lists(holder)
     );
   }
 

@@ -1,20 +1,24 @@
 /** What the pods of one life share: the clock, the network, DNS, the ledger and the findings. */
 import type { Logger } from '@ml/runtime';
 import type { VirtualNode } from '@ml/runtime/virtual';
-import { type Knowledge, Ledger, RULES, type Verdict } from './ledger.ts';
+import { type Knowledge, Ledger, type Operation, RULES, type Verdict } from './ledger.ts';
 import type { Library, Packages } from './library.ts';
 import type { Setup } from './setup.ts';
 
 export const PORT = 7946;
 /** An error is allowed for this long after a fault. */
 export const RECOVERY_MS = 60_000;
+/** A write must reach every member within this time. */
+const SPREAD_MS = 5000;
 const LOSSES: readonly string[] = [RULES.absent, RULES.undeleted, RULES.stale, RULES.counter];
 const DNS_SERVERS = 2;
-const VALUELESS_SEEDS = ['10.1.0.1', '10.1.0.2'];
+const valuelessIp = (at: number) => `10.1.0.${at + 1}`;
 
 /** What a deploy can change. */
 export interface Program {
   readonly packages: Packages;
+  /** Whether it runs on the release from which the life upgrades, whose known faults are not searched for. */
+  readonly isPrevious: boolean;
   /** Its calls of `runPerKey()`, in their order. None has a name. */
   readonly calls: readonly string[];
   /** The version of its schema, which refuses the values of other versions. */
@@ -31,6 +35,7 @@ export interface Process {
   readonly name: string;
   readonly ip: string;
   readonly program: Program;
+  readonly isSeed: boolean;
   readonly volume: Volume | undefined;
   readonly runtime: VirtualNode;
   readonly knows: Knowledge;
@@ -39,6 +44,8 @@ export interface Process {
   readonly circumstance: string | undefined;
   /** Records that its file has all that it knows. */
   onSaved(): void;
+  /** Judges whether it shows a write that must have arrived. */
+  expect(operation: Operation): void;
 }
 
 export class World<Pod extends Process = Process> {
@@ -106,6 +113,19 @@ export class World<Pod extends Process = Process> {
     this.time.timers.after(forMs, end);
   }
 
+  /** Call it when a write is acknowledged. Without a fault, every ready pod must have it in time. */
+  expectToSpread(operation: Operation): void {
+    const isSound = () =>
+      !this.isDisturbed &&
+      this.policy === undefined &&
+      this.running.every(({ program }) => !program.isPrevious);
+    if (!isSound()) return;
+    const { ready } = this;
+    this.time.timers.after(SPREAD_MS, () => {
+      if (isSound()) for (const pod of ready) pod.expect(operation);
+    });
+  }
+
   drawSkewMs(): number {
     return this.random.int(2 * this.setup.skewMs + 1) - this.setup.skewMs;
   }
@@ -132,31 +152,33 @@ export class World<Pod extends Process = Process> {
     if (!isAllowed) this.report(pod, { rule: RULES.error, detail: message }, code);
   }
 
-  /** Each lookup asks one of the DNS servers, which cache addresses and their absence. */
-  readonly resolver = {
-    lookupSrv: async () => [],
-    lookupAddresses: async (service: string) => {
-      const key = `${this.random.int(DNS_SERVERS)} ${service}`;
-      const cached = this.#dnsCache.get(key);
-      if (cached !== undefined && cached.untilMs > this.now) return cached.ips;
-      const pods = [...this.listed].filter((pod) => service === 'all' || pod.state === 'ready');
-      const ips = service === 'valueless' ? VALUELESS_SEEDS : pods.map(({ ip }) => ip);
-      this.#dnsCache.set(key, { untilMs: this.now + this.setup.dnsCacheMs, ips });
-      return ips;
-    },
-  };
+  /** Asks one of the DNS servers, which cache addresses and their absence. */
+  lookUp(service: string): string[] {
+    const key = `${this.random.int(DNS_SERVERS)} ${service}`;
+    const cached = this.#dnsCache.get(key);
+    if (cached !== undefined && cached.untilMs > this.now) return cached.ips;
+    const isListed = ({ state, isSeed }: Pod) =>
+      service === 'all' || (service === 'seeds' ? isSeed : state === 'ready');
+    const pods = [...this.listed].filter(isListed);
+    const ips = service === 'valueless' ? [0, 1].map(valuelessIp) : pods.map(({ ip }) => ip);
+    this.#dnsCache.set(key, { untilMs: this.now + this.setup.dnsCacheMs, ips });
+    return ips;
+  }
 
-  /** Starts members that gossip as Go members do, and have no store. */
-  async startValuelessSeeds(): Promise<void> {
-    const { createMemberlist, gossipPresets } = this.#library.tested;
-    for (const host of VALUELESS_SEEDS) {
-      const seed = await createMemberlist({
-        name: host,
-        config: gossipPresets.dskit,
-        runtime: this.time.node(host),
-        transport: this.network.transport({ host, port: PORT }),
-      });
-      await this.time.settle(seed.join([`${VALUELESS_SEEDS[0]}:${PORT}`]));
+  /** Starts members without values. The seeds and half of the others gossip as Go members do, and the rest are open servers. */
+  async startValuelessMembers(): Promise<void> {
+    const { createMemberlist, createMemberlistKv, gossipPresets } = this.#library.tested;
+    const join = [`${valuelessIp(0)}:${PORT}`];
+    for (let at = 0; at < this.setup.valuelessCount; at++) {
+      const name = valuelessIp(at);
+      const transport = this.network.transport({ host: name, port: PORT });
+      const parts = { name, runtime: this.time.node(name), transport };
+      if (at >= 2 && at % 2 === 0)
+        await this.time.settle(createMemberlistKv({ ...parts, join, refusesValues: true }));
+      else {
+        const member = await createMemberlist({ ...parts, config: gossipPresets.dskit });
+        await this.time.settle(member.join(join));
+      }
     }
   }
 }
