@@ -5,9 +5,9 @@ import { bundled } from '../bundle.ts';
 
 const SCENARIO = `description: Three servers write now and then.
 nodes: 3
-duration: 20s
+duration: 35s
 config: { ring: { heartbeat_period: 5s, num_tokens: 2 } }
-workload: { every: 500ms, from: 8s, until: 18s }
+workload: { every: 500ms, from: 23s, until: 33s }
 `;
 
 test('worker threads give the same results as the calling thread', async () => {
@@ -17,7 +17,7 @@ test('worker threads give the same results as the calling thread', async () => {
     source: 'small.yaml',
     yaml: SCENARIO,
     set: ['memberlist.gossip_nodes=2'],
-    heartbeats: { fromMs: 8000, untilMs: 18_000 },
+    heartbeats: { fromMs: 23_000, untilMs: 33_000 },
   }));
   await using bundle = await bundled('../src/studies/sweep/node-cell-worker.ts');
   const here = await all(runCells(cells, { workers: 1 }));

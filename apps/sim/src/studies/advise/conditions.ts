@@ -1,3 +1,4 @@
+import { seededRandom } from '@ml/runtime';
 import { stringify } from 'yaml';
 import { ms } from '../../format.ts';
 import { LATE_MS } from '../late-heartbeat.ts';
@@ -34,6 +35,8 @@ export interface RingLoad {
 
 /** Time for the cluster to settle after the last node has started. */
 const SETTLE_MS = 5000;
+/** The first `ml-server` waits 15 s for a running cluster. The others start after that, and join at once. */
+const FOUNDING_MS = 17_000;
 /** Latencies vary by this share. */
 const JITTER = 0.2;
 /** Number of nodes that the others join through. If they joined through all, each would do a push/pull with each. */
@@ -52,7 +55,7 @@ export interface ClusterScenario {
  */
 export function clusterScenario(conditions: Conditions, periods: number): ClusterScenario {
   const { nodes, zones, rttMs, zoneRttMs, loss, heartbeatPeriodMs, tokens, grafana } = conditions;
-  const fromMs = heartbeatPeriodMs + SETTLE_MS;
+  const fromMs = (grafana ? 0 : FOUNDING_MS) + heartbeatPeriodMs + SETTLE_MS;
   const untilMs = fromMs + periods * heartbeatPeriodMs;
   // Heartbeats that have not arrived by then were missed by gossip.
   const durationMs = untilMs + LATE_MS;
@@ -63,12 +66,14 @@ export function clusterScenario(conditions: Conditions, periods: number): Cluste
     nodes: names.map((zone, index) => ({
       count: Math.floor(nodes / zones) + (index < nodes % zones ? 1 : 0),
       ...(zones > 1 && { zone }),
-      ...(grafana && { gossip: { news_at_once: false } }),
+      ...(grafana ? { gossip: { news_at_once: false } } : { started: false }),
     })),
     duration: ms(durationMs),
     // Samples take more time than the cluster itself, and are not needed to follow heartbeats.
     sample: ms(durationMs),
-    start: { spread: ms(heartbeatPeriodMs) },
+    ...(grafana
+      ? { start: { spread: ms(heartbeatPeriodMs) } }
+      : { timeline: startsOf(conditions) }),
     network: {
       latency: latencyOf(rttMs),
       loss,
@@ -85,6 +90,15 @@ export function clusterScenario(conditions: Conditions, periods: number): Cluste
     },
   });
   return { yaml, window: { fromMs, untilMs }, durationMs };
+}
+
+/** Servers that started together would end their wait together, and so send their heartbeats at the same moments. */
+function startsOf({ nodes, heartbeatPeriodMs }: Conditions): readonly object[] {
+  const random = seededRandom(nodes);
+  return Array.from({ length: nodes }, (_, index) => ({
+    at: ms(index === 0 ? 0 : FOUNDING_MS + random.int(heartbeatPeriodMs)),
+    start: `node-${index}`,
+  }));
 }
 
 function latencyOf(rttMs: number): object {

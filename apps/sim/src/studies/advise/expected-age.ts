@@ -10,30 +10,19 @@ const HORIZON_MS = 3_600_000;
 const STEP_MS = 100;
 /** From this number of late deliveries on, a run's own rate counts if it is higher, as with heavy packet loss. */
 const ENOUGH_MISSES = 20;
-/** The largest clusters before memberlist raises its number of retransmissions. */
-const SIZES_BEFORE_A_STEP = [9, 99, 999];
 
 /**
  * The age of the oldest heartbeat in an hour. A missed heartbeat adds a whole period to it, and is too rare to show
  * reliably in a run, least of all in the short run of a large cluster. So misses are calculated, and only delays measured.
- * Where misses are expected, the age is at least that of any smaller cluster.
  */
 export function expectedOldestMs(conditions: Conditions, measured: Measured): number {
-  const { nodes, instances = nodes, heartbeatPeriodMs: periodMs } = conditions;
+  const { nodes, heartbeatPeriodMs: periodMs } = conditions;
   const { settings, heartbeats, missed, oldestMs, p99Ms, overflows = 0 } = measured;
   const isSlow = overflows > 0 || p99Ms >= LATE_MS;
   const hasRate = !isSlow && missed * heartbeats * (nodes - 1) >= ENOUGH_MISSES;
   const overdueMs = longestOverdueMs(conditions, settings, hasRate ? missed : 0);
-  // Otherwise a large cluster would be told to pay for the retransmissions that only one of 9 members needs.
   if (overdueMs === 0) return oldestMs;
-  const ofSmaller = SIZES_BEFORE_A_STEP.filter((size) => size < nodes).map((size) =>
-    longestOverdueMs(
-      { ...conditions, nodes: size, instances: Math.min(instances, size) },
-      settings,
-      0,
-    ),
-  );
-  return Math.max(periodMs + Math.max(overdueMs, ...ofSmaller) + p99Ms, isSlow ? oldestMs : 0);
+  return Math.max(periodMs + overdueMs + p99Ms, isSlow ? oldestMs : 0);
 }
 
 /** The longest wait for an overdue heartbeat that is expected once in an hour. 0 if no miss is. */

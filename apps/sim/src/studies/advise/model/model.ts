@@ -15,6 +15,9 @@ const MAX_PACKET_BYTES = 10 * 2 ** 20;
 /** What a push/pull holds about each member. */
 const MEMBER_BYTES = 60;
 
+/** ml-server keeps its connections, and so repeats a message only after this many intervals. G-45 */
+const LOSSLESS_INTERVALS = 2;
+
 /** An event is `subject << KIND_BITS | kind`. The subject is a member, an instance or a packet. */
 const KIND_BITS = 3;
 const [HEARTBEAT, ROUND, PROBE, PUSH_PULL, ARRIVAL] = [0, 1, 2, 3, 4];
@@ -199,7 +202,8 @@ class GossipModel {
     this.#tickAt[member] = tickAt;
     if (hasNews) this.#newsAt[member] = tickAt;
     const dueAt = Math.min(Math.max(now, this.#repetitionAt[member] ?? 0), tickAt);
-    this.#repetitionAt[member] = dueAt + this.#intervalMs;
+    const intervals = this.#run.conditions.grafana ? 1 : LOSSLESS_INTERVALS;
+    this.#repetitionAt[member] = dueAt + intervals * this.#intervalMs;
     if (!this.#queues.isEmpty(member)) this.#arm(member, now, false);
   }
 
@@ -212,16 +216,18 @@ class GossipModel {
   #send(from: number, to: number, now: number, isPing: boolean): void {
     const queues = this.#queues;
     const end = queues.tail[from] ?? 0;
-    let start = queues.head[from] ?? 0;
+    // While news waits for a round, the pings and acks of ml-server carry no heartbeats. G-59
+    const isBare = this.#hasNews[from] === 1;
+    let start = isBare ? end : (queues.head[from] ?? 0);
     // A newer heartbeat replaces a queued one of its instance, so a packet holds each instance once at most.
-    let bytes = Math.min(queues.bytes[from] ?? 0, this.#heartbeats.totalBytes);
+    let bytes = isBare ? 0 : Math.min(queues.bytes[from] ?? 0, this.#heartbeats.totalBytes);
     if (bytes > MAX_PACKET_BYTES) {
       // Those sent least often go first.
       start = end - Math.floor(((end - start) * MAX_PACKET_BYTES) / bytes);
       bytes = MAX_PACKET_BYTES;
       this.#cutPackets++;
     }
-    queues.sent(from);
+    if (!isBare) queues.sent(from);
     this.#traffic.bytes += bytes;
     this.#traffic.packets++;
     const arrival = this.#network.arrivalOf(from, to, now);
