@@ -1,4 +1,5 @@
 import type { Address } from '@ml/transport';
+import { formatAddress } from '@ml/transport/internal';
 import type { CoreContext } from './context.ts';
 import { isSameAddress, memberOf } from './identity.ts';
 import type { MemberEntry } from './member-table.ts';
@@ -48,11 +49,8 @@ export class AddressConflict {
   others(): readonly MemberEntry[] {
     const { members, self } = this.#context;
     return members
-      .all()
-      .filter(
-        ({ identity }) =>
-          identity.name !== self.name && isSameAddress(identity.address, self.address),
-      );
+      .withAddress(formatAddress(self.address))
+      .filter(({ identity }) => identity.name !== self.name);
   }
 
   /**

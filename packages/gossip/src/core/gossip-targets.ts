@@ -1,3 +1,4 @@
+import { formatAddress } from '@ml/transport/internal';
 import type { CoreContext } from './context.ts';
 import { isSameAddress, keepsConnections, memberOf } from './identity.ts';
 import type { MemberEntry } from './member-table.ts';
@@ -227,9 +228,8 @@ export class GossipTargets {
     if (now - entry.changedAt > config.gossipToTheDeadMs) return false;
     // Skips a dead member if an alive one now has its address. After a crash loop, the process at that address would
     // otherwise get a share of all gossip for each of its predecessors. G-15
-    const isSuccessor: Filter = ({ state, identity }) =>
-      state === 'alive' && isSameAddress(identity.address, entry.identity.address);
-    return !(config.newsAtOnce && members.all().some(isSuccessor));
+    const atAddress = members.withAddress(formatAddress(entry.identity.address));
+    return !(config.newsAtOnce && atAddress.some(({ state }) => state === 'alive'));
   }
 
   /**

@@ -1,11 +1,13 @@
 import { assert, type Random } from '@ml/runtime';
+import { formatAddress } from '@ml/transport/internal';
 import { encodeUtf8, fnv1a } from '@ml/wire';
 import type { MemberState } from '../events.ts';
-import type { Identity } from './identity.ts';
+import { type Identity, isSameAddress } from './identity.ts';
 import { isGone } from './precedence.ts';
 
 /** What this member knows about a member of the cluster, itself included. */
 export interface MemberEntry {
+  /** Change it only through {@link MemberTable.setIdentity}. */
   identity: Identity;
   state: MemberState;
   incarnation: number;
@@ -14,6 +16,8 @@ export interface MemberEntry {
   /** When `state` last changed. */
   changedAt: number;
 }
+
+const NOBODY: readonly MemberEntry[] = [];
 
 /** Whether `a` has a later place than `b`. */
 function isAfter(a: MemberEntry, b: MemberEntry): boolean {
@@ -27,6 +31,8 @@ function isAfter(a: MemberEntry, b: MemberEntry): boolean {
 export class MemberTable {
   readonly #random: Random;
   readonly #byName = new Map<string, MemberEntry>();
+  /** By `ip:port`. A process shares its address with its predecessors. */
+  readonly #byAddress = new Map<string, readonly MemberEntry[]>();
   readonly #counts: Record<MemberState, number> = { alive: 0, suspect: 0, dead: 0, left: 0 };
   #order: MemberEntry[] = [];
   /** Caches the last result of {@link after} that was called without a filter. It is valid until a member's state changes. */
@@ -43,6 +49,18 @@ export class MemberTable {
 
   find(name: string): MemberEntry | undefined {
     return this.#byName.get(name);
+  }
+
+  /** The members in any state that have this `ip:port`. */
+  withAddress(address: string): readonly MemberEntry[] {
+    return this.#byAddress.get(address) ?? NOBODY;
+  }
+
+  setIdentity(entry: MemberEntry, identity: Identity): void {
+    const hasMoved = !isSameAddress(identity.address, entry.identity.address);
+    if (hasMoved) this.#unindex(entry);
+    entry.identity = identity;
+    if (hasMoved) this.#index(entry);
   }
 
   /** The member at a place of the probe order. */
@@ -109,6 +127,7 @@ export class MemberTable {
       changedAt: Number.NEGATIVE_INFINITY,
     };
     this.#byName.set(identity.name, entry);
+    this.#index(entry);
     this.#order.push(entry);
     this.#counts.dead += 1;
     if (this.size > 1) this.#swap(this.size - 1, this.#random.int(this.size - 1));
@@ -123,6 +142,7 @@ export class MemberTable {
       const stays = entry === self || !isGone(entry.state) || now - entry.changedAt <= afterMs;
       if (stays) return true;
       this.#byName.delete(entry.identity.name);
+      this.#unindex(entry);
       this.#counts[entry.state] -= 1;
       return false;
     });
@@ -145,6 +165,18 @@ export class MemberTable {
     if (chosen.length === count) return chosen;
     const rest = this.#order.filter(isCandidate);
     return [...chosen, ...this.#random.shuffle(rest).slice(0, count - chosen.length)];
+  }
+
+  #index(entry: MemberEntry): void {
+    const address = formatAddress(entry.identity.address);
+    this.#byAddress.set(address, this.withAddress(address).concat(entry));
+  }
+
+  #unindex(entry: MemberEntry): void {
+    const address = formatAddress(entry.identity.address);
+    const others = this.withAddress(address).filter((one) => one !== entry);
+    if (others.length > 0) this.#byAddress.set(address, others);
+    else this.#byAddress.delete(address);
   }
 
   #swap(a: number, b: number): void {

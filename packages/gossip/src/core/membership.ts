@@ -304,7 +304,7 @@ export class Membership {
     if (hasDatagrams && suspectMs > config.probeTimeoutMs) lateAcks.reprieve(now, message.node);
     this.#spread(message, done);
     metrics.aliveMessages.inc();
-    entry.identity = this.#context.identityOf(message);
+    this.#context.members.setIdentity(entry, this.#context.identityOf(message));
     entry.incarnation = message.incarnation;
     this.#context.members.setState(entry, 'alive', now);
     const member = memberOf(entry);

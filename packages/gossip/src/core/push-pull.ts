@@ -1,5 +1,6 @@
 import type { Address } from '@ml/transport';
 import { formatAddress } from '@ml/transport/internal';
+import { sameBytes } from '@ml/wire/internal';
 import type { Member, MemberState } from '../events.ts';
 import { type Alive, NODE_STATE, type PushPull, type PushPullRecord } from '../wire/index.ts';
 import type { CoreContext } from './context.ts';
@@ -122,10 +123,12 @@ export class PushPuller {
   }
 
   #refusal(records: readonly PushPullRecord[], join: boolean): MergeRefusal | undefined {
-    const { delegates, members, ask } = this.#context;
-    // The protocol versions are not checked for a state without member records, because merging it cannot join two
-    // clusters.
-    const mismatch = records.length > 0 ? versionMismatch(records, members.all()) : undefined;
+    const { delegates, members, self, ask } = this.#context;
+    // A state without member records cannot join two clusters, and a greeting from a member with our own versions adds
+    // no version to ours. Not checking those saves a pass over all members for each of a newcomer's seeds.
+    const addsNoVersion =
+      records.length <= 1 && records.every(({ versions }) => sameBytes(versions, self.versions));
+    const mismatch = addsNoVersion ? undefined : versionMismatch(records, members.all());
     if (mismatch !== undefined) return { by: 'protocol_versions', text: mismatch };
     const { merge } = delegates;
     if (!join || merge === undefined) return undefined;

@@ -1,5 +1,6 @@
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { compareRings, type RingDifference } from '../../src/model/compare.ts';
+import { changedEntries, compareRings, type RingDifference } from '../../src/model/compare.ts';
 import { RingDesc } from '../../src/model/desc.ts';
 import { InstanceDesc, type InstanceFields } from '../../src/model/instance.ts';
 import { Tokens } from '../../src/model/tokens.ts';
@@ -58,4 +59,17 @@ describe('comparing', () => {
       'different',
     );
   });
+});
+
+test('the changed entries are those that the earlier version does not share', async () => {
+  const entries = fc.array(fc.nat(9).map((id) => InstanceDesc.of({ id: `i${id}` })));
+  await fc.assert(
+    fc.property(entries, entries, fc.nat(9), (first, written, removed) => {
+      const before = RingDesc.of(first);
+      const after = RingDesc.of([...first, ...written]).delete(`i${removed}`);
+      const expected = after.instances.filter((one) => !before.instances.includes(one));
+      const changed = changedEntries(before, after);
+      expect(changed.map((one) => expected.indexOf(one))).toEqual([...expected.keys()]);
+    }),
+  );
 });
