@@ -14,8 +14,8 @@ export const SCENARIO_TASKS: readonly ScenarioTask[] = sized([50, 100, 300], [4]
   nodes,
 }));
 
-/** All nodes have joined after this virtual time. */
-const START = '3s';
+/** All nodes are ready after this virtual time, which includes their wait for a running cluster. */
+const START = '18s';
 const START_TARGET_S = 60;
 
 /** Prints the rows of the table in `docs/reference/performance.md`. Returns how many starts missed their target. */
