@@ -11,7 +11,7 @@ test('after a year of daily deploys, every value and total is right, and the sto
   const cluster = new TestCluster();
   const replicas = [];
   let [day, added, afterMonth] = [0, 0, 0];
-  const bytes = () => replicas[0].kv.port.store.fullState().length;
+  const bytes = () => replicas[0].kv.port.store.states.full().length;
 
   async function start() {
     const join = replicas.map(({ ip }) => `${ip}:${PORT}`);

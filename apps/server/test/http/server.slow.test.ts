@@ -241,7 +241,7 @@ describe('/memberlist', () => {
         PMax: 5,
         PCur: 2,
         DMin: 0,
-        DMax: 112, // K-80
+        DMax: 113, // K-80
         DCur: 0,
       });
       expect(body.Store['collectors/ml-ring']).toMatchObject({

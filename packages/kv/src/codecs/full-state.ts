@@ -74,3 +74,8 @@ export function decodePairs({ pairs, problem }: SplitState): readonly DecodedPai
     }
   });
 }
+
+/** The pairs of a state by their keys. A large value has several. K-90 @throws as {@link decodePairs} */
+export function pairsByKey(state: Uint8Array): ReadonlyMap<string, readonly DecodedPair[]> {
+  return Map.groupBy(decodePairs(splitPairs(state)), ({ pair }) => pair.key);
+}

@@ -1,8 +1,10 @@
 import type { Runtime } from '@ml/runtime';
+import type { DecodedPair } from '../codecs/full-state.ts';
 import type { KeyValuePair } from '../codecs/key-value-pair.ts';
 import type { AnyMergeable } from '../codecs/mergeable.ts';
 import type { Entry } from '../store/entries.ts';
 import type { KvStore } from '../store/store.ts';
+import { atOnce } from '../store/turns.ts';
 import type { Pulled, PulledState } from './state-puller.ts';
 
 /**
@@ -85,16 +87,16 @@ export class ReplicaAudit {
 
   #valuesOf(key: string, states: readonly PulledState[]): readonly AnyMergeable[] {
     return states.flatMap((state) => {
-      const pair = state.get(key)?.pair;
+      const [{ pair } = {}, ...rest] = state.get(key) ?? [];
       if (pair === undefined || pair.codec !== this.#store.get(key)?.codecId) return [];
-      if (!this.#decoded.has(pair)) this.#decoded.set(pair, this.#decode(pair));
+      if (!this.#decoded.has(pair)) this.#decoded.set(pair, this.#decode(pair, rest));
       return this.#decoded.get(pair) ?? [];
     });
   }
 
-  #decode(pair: KeyValuePair): AnyMergeable | undefined {
+  #decode(pair: KeyValuePair, rest: readonly DecodedPair[]): AnyMergeable | undefined {
     try {
-      return this.#store.codecs.decode(pair);
+      return atOnce(this.#store.codecs.decodeParts(pair, rest, this.#runtime.clock.unixMs()));
     } catch (_reportedByTheMerge) {
       return undefined;
     }

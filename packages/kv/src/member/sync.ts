@@ -17,7 +17,7 @@ export class Sync implements Disposable {
   constructor(options: SyncChannelOptions & VectorsOptions, parts: SyncParts) {
     this.channel = new SyncChannel(options, parts);
     this.vectors = new Vectors(options, parts, this.channel);
-    this.digests = new DigestExchange(parts, options.handOverUnknownCodecs);
+    this.digests = new DigestExchange(options.runtime, parts, options.handOverUnknownCodecs);
     this.tasks = openTaskChannel(options.runtime, parts, this.channel);
     this.shares = new HeldShares(options.runtime, parts, this.channel);
   }
