@@ -18,6 +18,26 @@ export const WRITE_OPTIONS: OptionNames<WriteOptions> = {
   durable: optionRules.boolean,
 };
 
+/** Options of `set()`, `setDefault()` and `delete()` of values. */
+export interface ValueWriteOptions extends WriteOptions {
+  /**
+   * Resolves only when every other member that holds values has the write, has stopped or has been declared dead. That
+   * is no quorum: a member that has declared all others dead waits for nobody. Default false.
+   */
+  readonly waitForReplicas?: boolean | undefined;
+  /**
+   * The timeout of `waitForReplicas`; 0: none. The call then rejects with a `TimeoutError`, but the write is not undone.
+   * Default 10 s.
+   */
+  readonly timeoutMs?: number | undefined;
+}
+
+export const VALUE_WRITE_OPTIONS: OptionNames<ValueWriteOptions> = {
+  ...WRITE_OPTIONS,
+  waitForReplicas: optionRules.boolean,
+  timeoutMs: optionRules.atLeast(0, 'a number of milliseconds, 0 or more'),
+};
+
 /** An option of a plain value's `set()` that only this package can name. */
 export const DATED_BY: unique symbol = Symbol('datedBy');
 

@@ -5,6 +5,11 @@ import type { KvMetrics } from '../metrics.ts';
 
 /** Memory that waiting messages may hold. */
 const MAX_WAITING_BYTES = 16 * 1024 * 1024;
+/**
+ * This many changes of counters count as one message towards the length of the queue. Each counter is a message of its
+ * own, whereas about as many values share one.
+ */
+const COUNTERS_PER_MESSAGE = 64;
 /** Messages that are merged before other work of the process gets its turn. */
 const MESSAGES_PER_TURN = 256;
 /** No merge begins after this time in one turn, so that probes of other members are answered in time. */
@@ -28,6 +33,7 @@ export interface Merge {
   readonly ip: string;
   /** The key of a gossip message; undefined for a part of a full state. */
   readonly key: string | undefined;
+  readonly isCounter?: boolean;
   run(): void;
 }
 
@@ -59,6 +65,7 @@ export class MergeQueue implements Disposable {
   readonly #log: LimitedLog;
   #waiting: Merge[] = [];
   #waitingBytes = 0;
+  #waitingCounters = 0;
   /** Number of waiting gossip messages by key. */
   readonly #perKey = new Map<string | undefined, number>();
   /**
@@ -88,7 +95,7 @@ export class MergeQueue implements Disposable {
     const { bytes, key } = merge;
     const newest = this.#waiting.slice(-COMPARED);
     if (newest.some((waiting) => sameBytes(waiting.bytes, bytes))) return;
-    const isLong = this.#waiting.length >= this.#options.receivedQueueSize;
+    const isLong = this.#length >= this.#options.receivedQueueSize;
     if (!this.#isLate && (isLong || this.#isFullFor(key))) {
       this.mergeNow();
       this.#isLate = this.#waiting.length > 0;
@@ -102,7 +109,7 @@ export class MergeQueue implements Disposable {
     // packet alive. Consecutive messages from the same packet count it only once.
     if (newest.at(-1)?.bytes.buffer !== bytes.buffer) this.#waitingBytes += bytes.buffer.byteLength;
     this.#waiting.push(merge);
-    this.#count(key, 1);
+    this.#count(merge, 1);
     this.#mergeLater();
   }
 
@@ -127,7 +134,7 @@ export class MergeQueue implements Disposable {
   /** Merges the oldest waiting messages: up to `count`, as far as the time of one turn allows. */
   mergeNow(count: number = this.#waiting.length): void {
     const done = this.#runInTime(this.#waiting.slice(0, count), this.#options.onWork);
-    for (const { key } of this.#waiting.splice(0, done)) this.#count(key, -1);
+    for (const merge of this.#waiting.splice(0, done)) this.#count(merge, -1);
     if (this.#waiting.length === 0) this.#waitingBytes = 0;
   }
 
@@ -138,18 +145,23 @@ export class MergeQueue implements Disposable {
     this.#waiting = [];
   }
 
+  get #length(): number {
+    return this.#waiting.length - this.#waitingCounters * (1 - 1 / COUNTERS_PER_MESSAGE);
+  }
+
   get #isFull(): boolean {
     const { receivedQueueSize, perKeyQueueSize } = this.#options;
     const limit = Math.max(receivedQueueSize, perKeyQueueSize);
-    return this.#waiting.length >= limit || this.#waitingBytes > MAX_WAITING_BYTES;
+    return this.#length >= limit || this.#waitingBytes > MAX_WAITING_BYTES;
   }
 
   #isFullFor(key: string | undefined): boolean {
     return this.#isFull || (this.#perKey.get(key) ?? 0) >= this.#options.perKeyQueueSize;
   }
 
-  #count(key: string | undefined, change: number): void {
+  #count({ key, isCounter }: Merge, change: number): void {
     if (key === undefined) return;
+    if (isCounter) this.#waitingCounters += change;
     const count = (this.#perKey.get(key) ?? 0) + change;
     if (count > 0) this.#perKey.set(key, count);
     else this.#perKey.delete(key);

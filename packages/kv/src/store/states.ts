@@ -89,7 +89,7 @@ export class States {
    */
   *partial(
     keys: ReadonlySet<string>,
-    lackedOf: (key: string, entry: Entry) => readonly string[] | undefined,
+    lackedOf: (key: string, entry: Entry) => Iterable<string> | undefined,
   ): Steps<Uint8Array> {
     const pairs: Uint8Array[] = [];
     for (const [key, entry] of this.#store.shared().filter(([key]) => keys.has(key))) {
@@ -109,12 +109,12 @@ export class States {
     return !deleted && isLarge(items, value) && this.#options.mayUseParts?.() !== false;
   }
 
-  #namesOf({ codecId, value }: Entry, earlier?: Entry): readonly string[] {
+  #namesOf({ codecId, value }: Entry, earlier?: Entry): Iterable<string> {
     const table = this.#store.codecs.get(codecId).items?.table;
     return table ? namesOf(table, value, earlier?.value) : [];
   }
 
-  *#encodeItems(key: string, entry: Entry, names: readonly string[]): Steps<readonly Uint8Array[]> {
+  *#encodeItems(key: string, entry: Entry, names: Iterable<string>): Steps<readonly Uint8Array[]> {
     const { items } = this.#store.codecs.get(entry.codecId);
     const pairs: Uint8Array[] = [];
     if (items === undefined) return pairs;
@@ -127,8 +127,10 @@ export class States {
   }
 
   /** The pair with these items and the record of deletes; none if there is nothing to send. */
-  #encodeLast(key: string, entry: Entry, names: readonly string[]): readonly Uint8Array[] {
-    const part = this.#store.codecs.get(entry.codecId).items?.table?.partOf(entry.value, names);
+  #encodeLast(key: string, entry: Entry, names: Iterable<string>): readonly Uint8Array[] {
+    const part = this.#store.codecs
+      .get(entry.codecId)
+      .items?.table?.partOf(entry.value, [...names]);
     const pair = part && this.#store.publisher.encode(key, entry, part);
     return pair ? [pair] : [];
   }

@@ -1,8 +1,10 @@
 import type { ItemTrie } from '../codecs/item-trie.ts';
 import { partitionPoint } from '../codecs/ranges.ts';
+import type { Steps } from '../store/turns.ts';
 
 /** Up to this many changed names are moved one by one. For more, one pass over all names is faster. */
 const MAX_SPLICES = 200;
+const NAMES_PER_STEP = 10_000;
 
 /** The sorted names of a trie. They are sorted at the first use, and each later use applies the changes since the last. */
 export class SortedNames {
@@ -17,6 +19,25 @@ export class SortedNames {
     // Nobody has listed the names for long, and the changes would pile up.
     this.#names = undefined;
     this.#changed.clear();
+  }
+
+  /** Does the first sort, which takes long for many names. @param current returns the trie as it is now */
+  *sort(current: () => ItemTrie<unknown>): Steps<void> {
+    if (this.#names !== undefined) return;
+    const trie = current();
+    const unsorted = trie.names();
+    const names: string[] = [];
+    while (names.length < trie.size) {
+      if (names.length > 0) yield;
+      const count = Math.min(NAMES_PER_STEP, trie.size - names.length);
+      for (let left = count; left > 0; left--) names.push(unsorted.next().value);
+      // The sort finds the names of the earlier steps in order, and only merges the new ones in.
+      sorted(names);
+    }
+    const now = current();
+    if (this.#names !== undefined) return;
+    this.#names = names;
+    for (const { name } of now.cellsNotIn(trie, trie.cellsNotIn(now))) this.changed(name);
   }
 
   /** The names that start with `prefix`. */

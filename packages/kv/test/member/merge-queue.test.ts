@@ -88,3 +88,13 @@ test('a dropped message sets no timer of its own, and a burst ends a second afte
   wait(2);
   expect(bursts).toEqual(['10.0.0.2']);
 });
+
+test('a change of 10,000 counters waits whole, although merging it takes a second', () => {
+  const { queue, counts, merges, turn } = setUp();
+  for (let part = 0; part < 5; part++) {
+    for (const [at, merge] of merges().entries())
+      queue.add({ ...merge, key: `${part}/${at}`, isCounter: true });
+  }
+  for (let turns = 0; turns < 100; turns++) turn(0);
+  expect(counts).toMatchObject({ merged: 10_000, dropped: 0 });
+});

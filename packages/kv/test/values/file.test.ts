@@ -151,7 +151,11 @@ test('the newest 10,000 tombstones of values are kept, and those of no other key
   await node.kv.values().set('k', 1);
   await node.kv.client(mapCodec).cas('other', (map) => map.set('b', 1, 1));
   const kept = node.kv.entry(VALUES_KEY).value.mergeContent();
-  expect([kept.length, kept[0]]).toEqual([10_001, '2000']);
+  expect([kept.length, kept.includes('1999'), kept.includes('2000')]).toEqual([
+    10_001,
+    false,
+    true,
+  ]);
   expect(node.kv.entry('other').value.mergeContent()).toEqual(['b']);
 });
 
