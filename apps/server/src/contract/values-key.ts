@@ -1,10 +1,11 @@
 /** The key of the store that holds all JSON values. */
 export const VALUES_KEY = 'ml/values';
+export const EPHEMERAL_KEY = 'ml/ephemeral';
 
 /** The keys under which the store keeps its own data, and the one under which `kv export` writes the counters. */
 export const OWN_KEYS: readonly string[] = [
   VALUES_KEY,
-  'ml/ephemeral',
+  EPHEMERAL_KEY,
   'ml/counter-resets',
   'ml/counters',
 ];

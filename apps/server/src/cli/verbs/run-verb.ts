@@ -49,6 +49,7 @@ function terminalUntil(signal: AbortSignal): Terminal {
   return {
     write: (text) => void stdout.write(text),
     warn: (text) => void process.stderr.write(text),
+    ending: signal,
     now: () => performance.now(),
     rows: stdout.isTTY ? stdout.rows : undefined,
     wait: async (ms) => {

@@ -26,6 +26,8 @@ export interface Terminal {
   readonly rows: number | undefined;
   /** Writes progress, apart from the result. */
   warn(text: string): void;
+  /** Aborts when the program is to end. */
+  readonly ending?: AbortSignal;
   /** Monotonic milliseconds. */
   now(): number;
   /** Waits. False if the program is to end. */
@@ -33,7 +35,7 @@ export interface Terminal {
 }
 
 /** What a verb was called with. */
-interface VerbCall {
+export interface VerbCall {
   readonly api: ApiClient;
   readonly terminal: Terminal;
   /** The arguments that are no options. */
@@ -103,6 +105,9 @@ const ownOptions = {
   'only-ring': { type: 'boolean', help: 'Ignore the other rings of the product.' },
   force: { type: 'boolean', help: 'Act even if the instance may be alive or the key is used.' },
   ephemeral: { type: 'boolean', help: 'Use the values that end by themselves.' },
+  prefix: { type: 'boolean', help: 'Act on all JSON values whose keys start with <key>.' },
+  replace: { type: 'boolean', help: 'Delete the values that the file lacks.' },
+  'wait-for-replicas': { type: 'boolean', help: 'Wait until every member has the change.' },
   ttl: {
     type: 'string',
     value: '<time>',
@@ -159,9 +164,12 @@ export function parseVerb(verb: Verb, argv: readonly string[]): ParsedVerb {
   );
   const joined = rejoinFlags(argv);
   // Keys and files can begin with a dot, so beside them a flag counts as split only if there are too many arguments.
-  const args = (/key|prefix|file/.test(verb.args) ? argv : joined).map((argument) =>
-    argument.replace(/^-(?=[a-z]{2})/, '--'),
-  );
+  const args = (/key|prefix|file/.test(verb.args) ? argv : joined)
+    .map((argument) => argument.replace(/^-(?=[a-z]{2})/, '--'))
+    // --prefix is a switch, as in etcdctl, but is just as often written with the prefix as its value.
+    .flatMap((one) =>
+      one.startsWith('--prefix=') ? ['--prefix', one.slice('--prefix='.length)] : one,
+    );
   try {
     const { values, positionals } = parseArgs({ args, options, allowPositionals: true });
     const { help } = values;
@@ -173,7 +181,7 @@ export function parseVerb(verb: Verb, argv: readonly string[]): ParsedVerb {
   } catch (error) {
     throw usageError(verb, errorMessage(error));
   }
-  if (joined.length < args.length) return parseVerb(verb, joined);
+  if (joined.length < argv.length) return parseVerb(verb, joined);
   throw usageError(verb, `${verb.name} takes ${verb.args || 'no arguments'}`);
 }
 

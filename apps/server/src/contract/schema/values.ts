@@ -24,6 +24,12 @@ export const valuesBatchSchema = z
   .max(MAX_BATCH_VALUES)
   .meta({ id: 'ValuesBatch' });
 
+export const keysBatchSchema = z.array(z.string()).max(MAX_BATCH_VALUES).meta({ id: 'KeysBatch' });
+
+export const deletedSchema = z
+  .object({ deleted: z.number().describe('How many of the keys had a value at this node.') })
+  .meta({ id: 'Deleted' });
+
 export const writtenSchema = z.object({ written: z.number() }).meta({ id: 'Written' });
 
 export const defaultKeySchema = z

@@ -16,11 +16,20 @@ const REFUSALS: Readonly<Record<string, readonly [status: number, title: string,
   ML_KV_INCOMPLETE: [507, 'This node lacks values', 'Ask another node meanwhile.'],
   ML_KV_EPHEMERAL_OVERFLOW: [507, 'This node lacks values', 'Ask again when they have expired.'],
   ML_KV_CODEC_MISMATCH: [409, 'The key is taken', 'Choose another key.'],
-  ML_KV_OPTIONS: [400, 'The write cannot be durable', 'Start the node with -values.file-path.'],
+  ML_KV_OPTIONS: [
+    400,
+    'The write cannot be made in this way',
+    'Omit the parameter. A durable write needs a node with -values.file-path.',
+  ],
   ML_KV_VALUES_FILE: [
     507,
     'The write is not on disk',
     'Repair the disk. Send a value again, but not an addition, which has counted.',
+  ],
+  ML_TIMEOUT: [
+    504,
+    'Not all members have confirmed the write',
+    'Send it again, or go on without them.',
   ],
   ML_KV_KEY_DELETED: [409, 'The key was just deleted', 'Try again then.'],
 };
@@ -33,6 +42,21 @@ export const writeQuery = z.object({
       "With false, the answer does not wait until the write is in this node's values file.",
     ),
 });
+
+export const replicasQuery = z.object({
+  waitForReplicas: z
+    .enum(['true', 'false'])
+    .optional()
+    .describe(
+      'With true, the answer waits until every member that holds values has the write. After 10 s it is 504, and the write stands.',
+    ),
+});
+
+export const valueWriteQuery = writeQuery.extend(replicasQuery.shape);
+
+export function replicasOf(query: z.output<typeof replicasQuery>): { waitForReplicas: boolean } {
+  return { waitForReplicas: query.waitForReplicas === 'true' };
+}
 
 export const prefixQuery = z.object({
   prefix: z.string().optional().describe('Default: all keys.'),

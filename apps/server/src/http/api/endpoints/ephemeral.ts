@@ -3,19 +3,31 @@ import type { Values } from '@ml/kv';
 import * as z from 'zod';
 import {
   anyJsonSchema,
+  deletedSchema,
   type EphemeralValue,
   ephemeralValueSchema,
   ephemeralValuesSchema,
   type JsonValue,
   jsonValueSchema,
+  keysBatchSchema,
   valuesBatchSchema,
   writtenSchema,
 } from '../../../contract/schema/values.ts';
+import { EPHEMERAL_KEY } from '../../../contract/values-key.ts';
 import type { HttpContext } from '../../context.ts';
-import { prefixQuery, problem, refuse, refuseObserver, storeOf } from '../data-access.ts';
+import {
+  prefixQuery,
+  problem,
+  refuse,
+  refuseObserver,
+  replicasOf,
+  replicasQuery,
+  storeOf,
+} from '../data-access.ts';
 import { type Endpoint, endpoint } from '../endpoint.ts';
 import {
   answerValue,
+  deleteAll,
   replaceQuery,
   replacing,
   streamValues,
@@ -25,7 +37,7 @@ import { keyOf, parseValue } from '../value-input.ts';
 
 const ofKey = { path: '/ephemeral/{key}', query: z.object({}), answer: ephemeralValueSchema };
 /** It is required, because a value without it would end with this node, and not with the client. */
-const ttlQuery = z.object({
+const ttlQuery = replicasQuery.extend({
   ttl: z
     .string({ error: 'give the time that the value lives, such as ttl=30s' })
     .describe('How long the value lives, from 1s to 8784h. Send the write again to renew it.'),
@@ -61,9 +73,12 @@ const put = endpoint({
   summary: 'Sets or renews a JSON value that ends after its ttl',
   body: anyJsonSchema,
   parseBody: parseValue,
-  run: async ({ context, request, reply, rest, body: value, query: { ttl, replaces } }) => {
+  run: async ({ context, request, reply, rest, body: value, query }) => {
+    const { ttl, replaces } = query;
     const [key, values] = [keyOf(request, rest), writerOf(context, ttl)];
-    await replacing(context, { values, key, replaces }, () => values.set(key, value));
+    await replacing(context, { values, key, replaces }, () =>
+      values.set(key, value, replicasOf(query)),
+    );
     return answerValue(reply, withEnd(context, { key, value }));
   },
 });
@@ -78,7 +93,14 @@ const putMany = endpoint({
   answer: writtenSchema,
   run: async ({ context, body, query }) => {
     const values = writerOf(context, query.ttl);
+    await Promise.try(() => context.member.kv.port.replication.check(replicasOf(query))).catch(
+      refuse,
+    );
     for (const { key, value } of body) await values.set(key, value).catch(refuse);
+    if (replicasOf(query).waitForReplicas) {
+      const keys = body.map(({ key }) => key);
+      await context.member.kv.port.replication.confirm(EPHEMERAL_KEY, keys, {}).catch(refuse);
+    }
     return { written: body.length };
   },
 });
@@ -86,16 +108,32 @@ const putMany = endpoint({
 const deletion = endpoint({
   ...ofKey,
   method: 'DELETE',
-  query: replaceQuery,
+  query: replaceQuery.extend(replicasQuery.shape),
   summary: 'Deletes an ephemeral value for all members, and returns it',
   answer: jsonValueSchema,
-  run: async ({ context, request, rest, query: { replaces } }) => {
+  run: async ({ context, request, rest, query }) => {
+    const { replaces } = query;
     refuseObserver(context);
     const [values, key] = [storeOf(context).ephemeral(), keyOf(request, rest)];
     const value = await values.get(key).catch(refuse);
     // Also without a value, because an earlier write may be on its way here.
-    await replacing(context, { values, key, replaces }, () => values.delete(key));
+    await replacing(context, { values, key, replaces }, () =>
+      values.delete(key, replicasOf(query)),
+    );
     return found(key, value);
+  },
+});
+
+const deleteMany = endpoint({
+  method: 'POST',
+  path: '/ephemeral-deletions',
+  query: replicasQuery,
+  summary: 'Deletes the ephemeral values of these keys. If one delete is refused, the others stay',
+  body: keysBatchSchema,
+  answer: deletedSchema,
+  run: ({ context, body, query }) => {
+    refuseObserver(context);
+    return deleteAll(storeOf(context).ephemeral(), body, replicasOf(query));
   },
 });
 
@@ -110,7 +148,15 @@ const events = endpoint({
 });
 
 /** Values that end by themselves, for services in any language. */
-export const ephemeralEndpoints: readonly Endpoint[] = [list, get, put, putMany, deletion, events];
+export const ephemeralEndpoints: readonly Endpoint[] = [
+  list,
+  get,
+  put,
+  putMany,
+  deletion,
+  deleteMany,
+  events,
+];
 
 /** No file keeps these values, so the node needs none. */
 function writerOf(context: HttpContext, ttl: string): Values {
