@@ -42,7 +42,10 @@ export default defineConfig({
       // Whole clusters over minutes or hours of virtual time: too long for `npm test`.
       project(
         'simulation',
-        ['{packages,apps}/*/test/**/*.simulation.ts', 'interop/simulated/**/*.simulation.ts'],
+        [
+          '{packages,apps,examples}/*/test/**/*.simulation.ts',
+          'interop/simulated/**/*.simulation.ts',
+        ],
         {
           ...UNIT,
           testTimeout: Math.max(UNIT.testTimeout, 600_000),

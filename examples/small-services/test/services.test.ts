@@ -56,7 +56,7 @@ test('the usage counters are exact after deploys and a partition', async () => {
   await sim.deploy();
   await adding.stop();
   await sim.advance('2s');
-  expect(await sim.replicas[0].call('usageOf', 'acme')).toBe(added);
+  expect(await sim.replicas[0].call('usageOn', '2024-01-01')).toEqual({ acme: added });
   expect(added).toBeGreaterThan(120);
 });
 
