@@ -4,6 +4,7 @@ import type { Codec } from '../codecs/codec.ts';
 import { counterCodec } from '../codecs/counter.ts';
 import type { AnyMergeable } from '../codecs/mergeable.ts';
 import type { CodecRegistry } from '../codecs/registry.ts';
+import { inTurns, type Steps } from '../store/turns.ts';
 import { StatePuller } from './state-puller.ts';
 
 /**
@@ -61,19 +62,11 @@ export class LateCodecs implements Disposable {
     // `counter` replaces the built-in one, which would misread that program's values.
     if (known === undefined || (known === counterCodec && codec !== known)) {
       this.#codecs.add(codec);
-      if (!(id === RING_CODEC_ID && this.#mergeHeld()) && memberlist !== undefined) {
-        const pull = new StatePuller(this.#runtime).pull(memberlist, {
-          limitMs: PULL_LIMIT_MS,
-          // Asks all members if need be, because only a few of them may have the codec.
-          maxAsked: memberlist.memberCount,
-          isWanted: (pair) => pair.codec === id,
-          isEnough: () => true,
-        });
-        this.#pulls.set(
-          id,
-          pull.then(() => this.#pulls.delete(id)),
-        );
-      }
+      const fetch = this.#fetch(id, memberlist);
+      this.#pulls.set(
+        id,
+        fetch.then(() => this.#pulls.delete(id)),
+      );
     }
     await this.#pulls.get(id);
   }
@@ -83,11 +76,26 @@ export class LateCodecs implements Disposable {
     this.#held = undefined;
   }
 
+  async #fetch(id: string, memberlist: Memberlist | undefined): Promise<void> {
+    const hasCopy = id === RING_CODEC_ID && (await inTurns(this.#runtime, this.#mergeHeld()));
+    if (hasCopy || memberlist === undefined) return;
+    await new StatePuller(this.#runtime).pull(memberlist, {
+      limitMs: PULL_LIMIT_MS,
+      // Asks all members if need be, because only a few of them may have the codec.
+      maxAsked: memberlist.memberCount,
+      isWanted: (pair) => pair.codec === id,
+      isEnough: () => true,
+    });
+  }
+
   /** Returns whether the store now has a peer's copy of the rings. */
-  #mergeHeld(): boolean {
+  *#mergeHeld(): Steps<boolean> {
     const held = this.#held;
     this[Symbol.dispose]();
-    for (const merge of held ?? []) merge();
+    for (const merge of held ?? []) {
+      merge();
+      yield;
+    }
     return held !== undefined && this.#hasWholeRing;
   }
 }

@@ -1,5 +1,5 @@
 import type { Member } from '@ml/gossip';
-import type { Clock } from '@ml/runtime';
+import type { Runtime } from '@ml/runtime';
 import type { SyncChannel } from './channel.ts';
 import type { SyncPeers } from './peers.ts';
 
@@ -15,29 +15,35 @@ const REPEAT_MS = 5000;
  */
 const MAX_BYTES = 16 * 1024;
 const MAX_RECENT = 32;
+/** A packet to each of a thousand peers, many of which need a new connection, would block the event loop for 200 ms. */
+const PEERS_PER_TURN = 64;
 
 /**
  * Sends this member's changes straight to each peer that understands sync packets. A broadcast is worse in two ways:
  * members that lack the codec do not relay it, and each of the others receives it about eight times. K-83
  */
-export class Announcer {
-  readonly #clock: Clock;
+export class Announcer implements Disposable {
+  readonly #runtime: Pick<Runtime, 'clock' | 'timers'>;
   readonly #peers: SyncPeers;
   readonly #channel: SyncChannel;
   #recent: { readonly message: Uint8Array; readonly at: number }[] = [];
+  /** The packets that wait for a later turn of the event loop, oldest first. */
+  readonly #unsent: (readonly [Member, Uint8Array])[] = [];
+  #nextTurn: Disposable | undefined;
 
-  constructor(clock: Clock, peers: SyncPeers, channel: SyncChannel) {
-    this.#clock = clock;
+  constructor(runtime: Pick<Runtime, 'clock' | 'timers'>, peers: SyncPeers, channel: SyncChannel) {
+    this.#runtime = runtime;
     this.#peers = peers;
     this.#channel = channel;
   }
 
-  /** Returns whether it has sent the message. */
+  /** Returns whether it sends the message. */
   announce(message: Uint8Array): boolean {
     this.#expire();
     if (message.length > MAX_BYTES || this.#recent.length >= MAX_RECENT) return false;
-    this.#recent.push({ message, at: this.#clock.now() });
-    for (const peer of this.#peers.capable) this.#channel.send(peer, message);
+    this.#recent.push({ message, at: this.#runtime.clock.now() });
+    for (const peer of this.#peers.capable) this.#unsent.push([peer, message]);
+    if (this.#nextTurn === undefined) this.#sendSome();
     return true;
   }
 
@@ -47,7 +53,18 @@ export class Announcer {
     for (const { message } of this.#recent) this.#channel.send(member, message);
   }
 
+  [Symbol.dispose](): void {
+    this.#nextTurn?.[Symbol.dispose]();
+  }
+
+  #sendSome(): void {
+    for (const [peer, message] of this.#unsent.splice(0, PEERS_PER_TURN))
+      this.#channel.send(peer, message);
+    this.#nextTurn =
+      this.#unsent.length > 0 ? this.#runtime.timers.after(0, () => this.#sendSome()) : undefined;
+  }
+
   #expire(): void {
-    this.#recent = this.#recent.filter(({ at }) => this.#clock.now() < at + REPEAT_MS);
+    this.#recent = this.#recent.filter(({ at }) => this.#runtime.clock.now() < at + REPEAT_MS);
   }
 }

@@ -1,6 +1,6 @@
 import { TOKEN_SPACE } from '../model/tokens.ts';
 import { replicasOf } from './lookup.ts';
-import { USABLE } from './operation-health.ts';
+import { EXTENDS, USABLE } from './operation-health.ts';
 import type { RingView } from './view.ts';
 
 /**
@@ -37,24 +37,30 @@ export function keyHealthOf(view: RingView, flags: Uint8Array): KeyHealth {
   const healthyInZone = new Uint32Array(zones.length);
   let [lost, atQuorum, full] = [0, 0, 0];
   let previous = tokens.at(-1) ?? 0;
-  for (const token of tokens) {
+  const { replicas: usual, width: count } = view.replicaIndex;
+  const isUsual = flags.every((flag) => (flag & EXTENDS) === 0);
+  for (let range = 0; range < tokens.length; range++) {
+    const token = tokens[range] ?? 0;
     const width = token - previous;
     const share = (width > 0 ? width : width + TOKEN_SPACE) / TOKEN_SPACE;
-    const replicas = replicasOf(view, flags, previous);
+    // The index has the replicas of the ranges in this order, so a ring without extra replicas needs no lookup.
+    const replicas = isUsual ? usual : replicasOf(view, flags, previous);
+    const from = isUsual ? range * count : 0;
+    const to = isUsual ? from + count : replicas.length;
     previous = token;
     let healthy = 0;
-    for (let i = 0; i < replicas.length; i++) {
+    for (let i = from; i < to; i++) {
       const position = replicas[i] ?? 0;
       add(holds, position, share);
       if (((flags[position] ?? 0) & USABLE) === 0) continue;
       healthy++;
       add(healthyInZone, zoneOf[position] ?? 0, 1);
     }
-    const needed = neededOf(view, replicas.length);
+    const needed = neededOf(view, to - from);
     if (healthy < needed) lost += share;
     else if (healthy < view.options.replicationFactor) atQuorum += share;
     else full += share;
-    for (let i = 0; i < replicas.length; i++) {
+    for (let i = from; i < to; i++) {
       const position = replicas[i] ?? 0;
       if (((flags[position] ?? 0) & USABLE) === 0) continue;
       if (healthy === needed) add(lostWithout, position, share);
