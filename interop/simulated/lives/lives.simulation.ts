@@ -4,10 +4,10 @@ import { builtRelease, PREVIOUS_RELEASE } from '../../harness/releases.ts';
 import { RULES, UNDECIDABLE } from './ledger.ts';
 import { loadLibrary } from './library.ts';
 import { live } from './life.ts';
-import { setupOf } from './setup.ts';
+import { plainSetupOf, setupOf } from './setup.ts';
 
 const RELEASE_0_11_0 = 'a3aef256';
-/** The first seed that finds each of its faults. */
+/** A seed that finds each of its faults, in a life without strain. */
 const FAULTS_OF_0_11_0 = [
   [57, `${RULES.absent}, in a full store, for good`],
   [1, `${RULES.undeleted}, for good`],
@@ -15,8 +15,19 @@ const FAULTS_OF_0_11_0 = [
   [6, `${RULES.absent}, behind seeds without values`],
   [3, `${RULES.overlap}, when a deploy adds or drops a call`],
 ] as const;
-const SAMPLE = FAULTS_OF_0_11_0.map(([seed]) => seed);
-const SEEDS = new Set([...SAMPLE, ...Array.from({ length: 6 }, (_, at) => at + 1)]);
+const RELEASE_0_12_0 = '344f296f';
+const FAULTS_OF_0_12_0 = [
+  [31, `${RULES.absent}, if few pods are seeds`],
+  [4, RULES.dropped],
+  [9, `${RULES.undeleted}, for good`],
+  [12, RULES.late],
+] as const;
+const SAMPLE = FAULTS_OF_0_12_0.map(([seed]) => seed);
+const SEEDS = new Set([
+  ...SAMPLE,
+  ...FAULTS_OF_0_11_0.map(([seed]) => seed),
+  ...Array.from({ length: 6 }, (_, at) => at + 1),
+]);
 
 const library = await loadLibrary({ tested: ROOT, previous: await builtRelease(PREVIOUS_RELEASE) });
 
@@ -30,16 +41,19 @@ test.each(process.env.ML_SAMPLE ? SAMPLE : [...SEEDS])(
 );
 
 test('the only holder hangs behind seeds without values until it is declared dead', async () => {
-  const { violations, undecidable } = await live(library, setupOf(1010));
+  const { violations, undecidable } = await live(library, plainSetupOf(1010));
   expect([[...violations], undecidable]).toEqual([[], [UNDECIDABLE.hungHolders]]);
 });
 
-describe('the search finds a fault of 0.11.0', async () => {
-  const checkout = await builtRelease(RELEASE_0_11_0);
+describe.each([
+  ['0.11.0', RELEASE_0_11_0, FAULTS_OF_0_11_0, plainSetupOf],
+  ['0.12.0', RELEASE_0_12_0, FAULTS_OF_0_12_0, setupOf],
+] as const)('the search finds a fault of %s', async (_, commit, faults, setupOfSeed) => {
+  const checkout = await builtRelease(commit);
   const release = await loadLibrary({ tested: checkout, previous: checkout });
 
-  test.each(FAULTS_OF_0_11_0)('with seed %i: %s', async (seed, kind) => {
-    expect([...(await live(release, setupOf(seed))).violations.keys()]).toContain(kind);
+  test.each(faults)('with seed %i: %s', async (seed, kind) => {
+    expect([...(await live(release, setupOfSeed(seed))).violations.keys()]).toContain(kind);
   });
 });
 
@@ -76,7 +90,7 @@ test.each([
   ],
 ])('the search finds a planted fault: %s', async (rule, fault) => {
   const faulty = { ...library, tested: { ...library.tested, ...fault } };
-  const setup = { ...setupOf(2), hasTasks: true, steps: ['stepClock' as const] };
+  const setup = { ...plainSetupOf(2), hasTasks: true, steps: ['stepClock' as const] };
   expect([...(await live(faulty, setup)).violations.keys()]).toContain(rule);
 });
 
@@ -87,6 +101,6 @@ test('the search finds a newcomer that stops waiting for a hung holder before it
       gossip: { suspicionMult: 1, suspicionMaxTimeoutMult: 1 },
     });
   const faulty = { ...library, tested: { ...library.tested, prepareMemberlistKv } };
-  const { violations } = await live(faulty, setupOf(1010));
+  const { violations } = await live(faulty, plainSetupOf(1010));
   expect([...violations.keys()]).toContain(`${RULES.absent}, behind seeds without values`);
 });

@@ -78,9 +78,9 @@ test('a silent address in a fixed list delays a cold start by 45 s, and a later 
   const options = { join: ['10.0.0.1', '10.0.0.2', '10.0.0.3', '10.0.0.9'] };
   world.network.partition(['10.0.0.9'], ['10.0.0.1', '10.0.0.2', '10.0.0.3']);
   const [a] = await world.start(['a', 'b'], options);
-  await world.runtime.runFor(40_000);
+  await world.runtime.runFor(44_000 - world.runtime.now);
   expect(a.cluster.status().ready).toBe(false);
-  await world.runtime.runFor(3000);
+  await world.runtime.runFor(4000);
   expect(a.cluster.status().ready).toBe(true);
   const c = await world.runtime.settle(world.startOne('c', options));
   await world.runtime.runFor(200);
@@ -299,4 +299,17 @@ test('a newcomer that is no seed does not start alone when it loses its peers be
   partition[Symbol.dispose]();
   await world.runtime.settle(cluster.ready());
   expect(await read()).toBe(true);
+});
+
+test('a read that waits for a cold start rejects with the reason if nothing advances virtual time', async () => {
+  const world = new World();
+  const { cluster } = await world.runtime.settle(world.startOne('a'));
+  const reads = await Promise.allSettled([
+    cluster.map('m').get('k'),
+    cluster.shardedMap('s').get('k'),
+  ]);
+  const reason = expect.objectContaining({
+    message: expect.stringMatching(/settle\(\).*waiting \d+ s/),
+  });
+  expect(reads).toEqual(Array(2).fill({ status: 'rejected', reason }));
 });

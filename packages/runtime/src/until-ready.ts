@@ -1,9 +1,8 @@
-import { onAbort, timeoutSignal } from './abort.ts';
+import { timeoutSignal } from './abort.ts';
 import { MlError } from './errors.ts';
 import { checkOptions } from './options.ts';
 import type { Runtime } from './runtime.ts';
 import { sleep } from './sleep.ts';
-import { rejectIfStalled } from './stall.ts';
 
 /** How often {@link untilReady} looks. */
 const POLL_MS = 100;
@@ -38,18 +37,14 @@ export async function untilReady(
 ): Promise<void> {
   checkOptions('ready', options, { timeoutMs: true, signal: true });
   const { timeoutMs: limitMs = DEFAULT_TIMEOUT_MS, signal } = options;
-  using limit = timeoutSignal(runtime, { limitMs, what: 'getting ready', signal });
-  const stop = new AbortController();
-  using _link = onAbort(limit.signal, ({ reason }) => stop.abort(reason));
   let missing: string | undefined;
-  const wait = { waitingFor: () => missing, reject: (error: Error) => stop.abort(error) };
-  // A wait without a limit runs in the background, and may outlast a test.
-  using _stall = limitMs > 0 ? rejectIfStalled(runtime.timers, wait) : undefined;
+  const wait = { limitMs, what: 'getting ready', signal, waitingFor: () => missing };
+  using limit = timeoutSignal(runtime, wait);
   for (;;) {
     missing = await waitingFor();
     if (missing === undefined) return;
     try {
-      await sleep(runtime, POLL_MS, { signal: stop.signal });
+      await sleep(runtime, POLL_MS, { signal: limit.signal });
     } catch (cause) {
       const isTimeout = cause instanceof Error && cause.name === 'TimeoutError';
       throw isTimeout ? new NotReadyInTimeError(missing, { cause }) : cause;

@@ -1,5 +1,6 @@
 import { KvClosedError } from '@ml/kv';
 import { NotReadyInTimeError, type Runtime, sleep } from '@ml/runtime';
+import { rejectIfStalled } from '@ml/runtime/internal';
 
 const POLL_MS = 20;
 
@@ -44,8 +45,10 @@ export class JoinGate {
       };
       const hasLimit = limitMs > 0 && Number.isFinite(limitMs);
       const limit = hasLimit ? runtime.timers.after(limitMs, onLate) : undefined;
+      const stall = rejectIfStalled(runtime.timers, { waitingFor, reject });
       void Promise.resolve(opening).then(() => {
         limit?.[Symbol.dispose]();
+        stall?.[Symbol.dispose]();
         if (this.#isOpen) resolve();
         else reject(new KvClosedError());
       });
