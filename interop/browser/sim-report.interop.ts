@@ -132,8 +132,17 @@ test("a sweep's chart is labelled, marks failures, spreads its points and follow
     expect.arrayContaining(['50ms', '100ms', '200ms | 210ms', '30s', 'passed', 'failed']),
   );
   expect(await page.locator('svg .failed title').allTextContents()).toEqual(['failed', '30s']);
+  expect(await page.locator('svg :is(.passed, .failed) title').last().textContent()).toBe('50ms');
+  const ticks = await page.locator('svg .tick[text-anchor=end]').allTextContents();
+  expect(ticks).toEqual(['0.1', '0.2', '0.5', '1', '2', '5', '10', '20', '50', '100']);
   const heightOf = (label: string) => page.locator('circle', { hasText: label }).getAttribute('cy');
   expect((await heightOf('50ms')) - (await heightOf('200ms'))).toBeGreaterThan(20);
   const paper = await page.locator('.paper').evaluate((rect) => getComputedStyle(rect).fill);
   expect(paper).toBe('rgb(20, 23, 28)');
+
+  await page.setViewportSize({ width: 360, height: 720 });
+  const wrappings = await page
+    .locator('th')
+    .evaluateAll((cells) => cells.map((cell) => getComputedStyle(cell).overflowWrap));
+  expect([...new Set(wrappings)]).toEqual(['normal']);
 });

@@ -90,5 +90,8 @@ export function periodLines(
 export function periodText({ fromMs, toMs, lengthMs, isOpen, worstShare, worst }: Period): string {
   const time = `${seconds(fromMs)} to ${seconds(toMs)} (${seconds(lengthMs)}${isOpen ? ', not over' : ''})`;
   const share = worstShare === undefined ? '' : `, up to ${percent(worstShare)}`;
-  return `${time}${share}${worst === undefined ? '' : `: ${worst}`}`;
+  if (worst === undefined) return `${time}${share}`;
+  // A reason speaks for itself, and a bare number does not.
+  const isValue = /^-?\d\S*$/.test(worst);
+  return `${time}${share}: ${isValue ? 'the worst value was ' : ''}${worst}`;
 }

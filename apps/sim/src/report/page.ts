@@ -34,7 +34,8 @@ export function tableHtml({
   notes = [],
 }: Table): string {
   const rows = [
-    head.map((text) => tagged('th', text)),
+    // A setting's name may wrap after a dot or an underscore.
+    head.map((text) => tagged('th', text).replace(/(?<=[a-z][._])(?=[a-z])/g, '<wbr>')),
     ...body.map((texts, row) =>
       texts.map((text, column) => tagged('td', text, classOf?.(row, column))),
     ),

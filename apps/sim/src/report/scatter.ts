@@ -52,7 +52,8 @@ export function scatterSvg({ title, points, xLabel, yLabel }: ScatterOptions): s
       ...y.ticks.map((value) => svg.yTick(y.at(value), value)),
       ...x.ticks.map((value) => svg.xTick(x.at(value), svg.short(value))),
       ...joinLabels(placed).map((point) => labelOf(point, taken)),
-      ...placed.map(markerOf),
+      // The first points matter most, so they are drawn last.
+      ...placed.toReversed().map(markerOf),
       ...svg.axisLabels({ xLabel: xLabel + x.note, yLabel: yLabel + y.note }),
     ],
   );
@@ -66,11 +67,16 @@ function axisOf(points: readonly ScatterPoint[], axis: 'x' | 'y', range: readonl
     const at = scaleLinear([0, 1.05 * most || 1], range).nice(svg.TICKS);
     return { at, ticks: at.ticks(svg.TICKS), note: '' };
   }
-  const scale = scaleLog([least / 1.5, most * 1.5], range);
-  const leading = most > 1000 * least ? /^1e/ : /^[125]e/;
+  const [low, high] = [least / 1.5, most * 1.5];
+  const scale = scaleLog([low, high], range);
+  // The scale's own ticks are linear for a short range, and then run into each other.
+  const digits = most > 1000 * least ? [1] : [1, 2, 5];
+  const ticks: number[] = [];
+  for (let power = Math.floor(Math.log10(low)); 10 ** power <= high; power++)
+    ticks.push(...digits.map((digit) => Number(`${digit}e${power}`)));
   return {
-    at: (value: number): number => scale(Math.max(value, least / 1.5)),
-    ticks: scale.ticks(50).filter((value) => leading.test(value.toExponential(0))),
+    at: (value: number): number => scale(Math.max(value, low)),
+    ticks: ticks.filter((value) => value >= low && value <= high),
     note: ' (log)',
   };
 }

@@ -17,9 +17,9 @@ const HEAD = 44;
 const LEGEND_STEP = 170;
 const FILE_STYLE = [
   '.paper{fill:#fff}.title{fill:#14171c}.grid{stroke:#ddd}.mark{stroke:#c33;stroke-dasharray:3 3}',
-  '.tick,.label{font-size:11px;fill:#555}.leader{stroke:#999}.passed{fill:#1f6fb2}.failed{stroke:#c8231b;stroke-width:2}',
+  '.tick,.label{font-size:11px;fill:#555}.leader{stroke:#999}.passed{fill:#1f6fb2;stroke:#fff}.failed{stroke:#c8231b;stroke-width:2}',
   '@media(prefers-color-scheme:dark){.paper{fill:#14171c}.title{fill:#f5f7fa}.grid{stroke:#2f3540}',
-  '.tick,.label{fill:#c3c9d4}.passed{fill:#8db5ef}.failed{stroke:#ff7d72}}',
+  '.tick,.label{fill:#c3c9d4}.passed{fill:#8db5ef;stroke:#14171c}.failed{stroke:#ff7d72}}',
 ].join('');
 const COLORS = ['#1f6fb2', '#c2571a', '#3a8a3a', '#8a3a8a'] as const;
 
