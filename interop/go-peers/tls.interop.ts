@@ -250,7 +250,10 @@ describe('TLS settings that cannot work', () => {
   test('are refused at start, with the file or the flag that is wrong', async () => {
     const good = certificates.flags('member');
     const runs: readonly [Flags, RegExp][] = [
-      [{ ...good, 'memberlist.tls-key-path': undefined }, /tls-cert-path is set but tls-key-path/],
+      [
+        { ...good, 'memberlist.tls-key-path': undefined },
+        /tls-cert-path is set but -memberlist.tls-key-path/,
+      ],
       [{ ...good, 'memberlist.tls-ca-path': '/absent/ca.pem' }, /cannot read \/absent\/ca\.pem/],
       [
         { ...good, 'memberlist.tls-ca-path': `${certificates.dir}/member.key` },

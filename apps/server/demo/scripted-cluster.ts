@@ -102,7 +102,7 @@ export class ScriptedCluster implements Faults {
     const due = [...this.#processes.values()].filter(
       ({ isBeating }, at) => isBeating && (step === 0 || (at + step) % HEARTBEAT_STEPS === 0),
     );
-    const client = this.member.kv.client(ringCodec);
+    const client = this.member.kv.port.ungatedClient(ringCodec);
     const writes = [...Map.groupBy(due, ({ key }) => key)].map(([key, beating]) =>
       client.cas(key, (desc = RingDesc.empty) =>
         beating.reduce((ring, { entry }) => ring.set(entry.with({ heartbeatUnixS })), desc),

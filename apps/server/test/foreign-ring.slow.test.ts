@@ -2,7 +2,7 @@ import { ringCodec } from '@ml/ring';
 import { InstanceDesc, RingDesc } from '@ml/ring/model';
 import { describe, expect, test, vi } from 'vitest';
 import * as settings from '../src/member/shared-settings.ts';
-import { SimCluster, type SimMember } from './support/cluster.ts';
+import { COLD_START_MS, SimCluster, type SimMember } from './support/cluster.ts';
 
 const KEY = 'collectors/ring';
 
@@ -16,6 +16,7 @@ async function addProduct(cluster: SimCluster, name: string): Promise<SimMember>
   const product = cluster.add(name, { config: { ring: { mode: 'observer' } } });
   encode.mockRestore();
   await cluster.during(product.start());
+  await cluster.during(product.kv.ready());
   return product;
 }
 
@@ -29,7 +30,7 @@ async function register(cluster: SimCluster, { kv }: SimMember, id: string, port
 
 async function start(cluster: SimCluster, ...members: readonly SimMember[]): Promise<void> {
   await cluster.during(Promise.all(members.map((member) => member.start())));
-  await cluster.runtime.runFor(10_000);
+  await cluster.runtime.runFor(COLD_START_MS + 10_000);
 }
 
 const idsAt = ({ desc }: SimMember): readonly string[] => desc.instances.map(({ id }) => id);

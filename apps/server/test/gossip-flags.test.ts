@@ -29,8 +29,15 @@ function optionsOf(...flags: string[]) {
   return [clusterOptions(config, 'host'), tcpTransportOptions(config)];
 }
 
+/** The reference says that this one has no effect. */
+const IGNORED = 'memberlist.local-state-cache-enabled';
+
 // The compiler does not notice a missing optional setting.
-test.each(describeOptions(serverSection).filter(({ flag }) => flag.startsWith('memberlist.')))(
+test.each(
+  describeOptions(serverSection).filter(
+    ({ flag }) => flag.startsWith('memberlist.') && flag !== IGNORED,
+  ),
+)(
   '$flag reaches the member, through memberlistKvOptions() or tcpTransportOptions()',
   ({ flag, type }) => {
     const isBoolean = type === 'boolean';

@@ -6,8 +6,10 @@ const KEYS = Array.from({ length: 40 }, (_, i) => `key-${i}`);
 
 test('a flapping service stays out until it has passed several times in a row', async () => {
   await using cluster = new SimCluster();
+  cluster.add('seed', { config: { ring: { mode: 'observer' } } });
+  await cluster.start();
   const node = cluster.add('web', {
-    config: { memberlist: { joinMembers: [] }, healthCheck: { url: 'tcp://web:80', passes: 3 } },
+    config: { healthCheck: { url: 'tcp://web:80', passes: 3 } },
   });
   const results = [undefined, undefined, 'status 500', undefined, undefined, 'status 500'];
   const address = { host: node.ip, port: 80 };

@@ -28,7 +28,7 @@ async function service() {
   const world = new World();
   const { runtime, network } = world;
   const all = await world.start(['a', 'b', 'c']);
-  await runtime.runFor(5000);
+  await runtime.runFor(20_000);
   let observers = 0;
   const attach = (more: string[] = []) => {
     const observer = observeCluster({
@@ -133,4 +133,30 @@ test('lists a map that is open but empty', async () => {
   const { all, attach } = await service();
   all[0].cluster.map('flags');
   expect((await attach().look()).maps).toMatchObject([{ name: 'flags', items: 0 }]);
+});
+
+test('a dismissed replica that thaws is missing again after its next crash', async () => {
+  const { runtime, all, attach } = await service();
+  const { history, findings } = attach();
+  const frozen = all[2].freeze();
+  await runtime.runFor(300_000);
+  expect(await findings()).toEqual(['missing']);
+  history.dismiss(all[2].cluster.self.id);
+  frozen[Symbol.dispose]();
+  await runtime.runFor(60_000);
+  expect(await findings()).toEqual([]);
+  all[2].kill();
+  await runtime.runFor(300_000);
+  expect(await findings()).toEqual(['missing']);
+});
+
+test('the finding on two missing replicas has the age of each, and dismisses both', async () => {
+  const { runtime, all, attach } = await service();
+  for (const one of all.slice(1)) {
+    one.kill();
+    await runtime.runFor(120_000);
+  }
+  const [{ cause, fix }] = (await attach().look()).findings;
+  expect(cause).toMatch(/cut off [34]m \d\ds, [12]m \d\ds ago$/);
+  for (const { cluster } of all.slice(1)) expect(fix).toContain(`--dismiss=${cluster.self.id}`);
 });

@@ -107,3 +107,12 @@ export function issueAdvice({ kind, ids, crashed, starting }: Issue, action?: Ac
       return kind satisfies never;
   }
 }
+
+/** When the problem of each instance of an issue began. */
+export function onsetsOf({
+  ids,
+  since,
+  sinceEach,
+}: Issue): readonly { readonly id: string; readonly since: number }[] {
+  return ids.map((id, at) => ({ id, since: sinceEach?.[at] ?? since }));
+}

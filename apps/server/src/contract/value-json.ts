@@ -1,4 +1,5 @@
 import { type AnyMergeable, LwwMap } from '@ml/kv';
+import { CounterShares, Leases, ResetShares } from '@ml/kv/internal';
 import { Beacons, ElectedReplica } from '@ml/kv/internal/grafana';
 import { UsageStatsSeed, Versions } from '@ml/kv/internal/pyroscope';
 import type { InstanceDesc } from '@ml/ring';
@@ -36,11 +37,27 @@ export function decodedJson(value: AnyMergeable): unknown {
     return instances.length === 0 ? {} : { instances: Object.fromEntries(instances) };
   }
   if (value instanceof LwwMap) return Object.fromEntries(value.entries());
+  if (value instanceof CounterShares)
+    return { total: value.total, shares: Object.fromEntries(value.shares) };
+  if (value instanceof ResetShares) return { resets: value.since() };
+  if (value instanceof Leases) return leasesJson(value);
   if (value instanceof UsageStatsSeed) return value.document;
   if (value instanceof PartitionRingDesc) return partitionRingStatus(value);
   if (value instanceof Beacons) return beaconsJson(value);
   if (value instanceof ElectedReplica) return electionJson(value);
   return undefined;
+}
+
+function leasesJson(leases: Leases): object {
+  return Object.fromEntries(
+    leases.entries().map(([key, { json, member, writtenUnixMs, endsUnixMs }]) => [
+      key,
+      {
+        ...(json === '' ? { deleted: true } : { value: JSON.parse(json) }),
+        ...withoutZeros({ member, writtenUnixMs, endsUnixMs }),
+      },
+    ]),
+  );
 }
 
 function beaconsJson({ byId }: Beacons): object {
@@ -92,7 +109,7 @@ function withoutZeros<T>(fields: Readonly<Record<string, T | Omitted>>): object 
   return Object.fromEntries(shown);
 }
 
-/** The nearest number in JSON, which has no integers above 2^53. */
-function number(value: bigint): number {
-  return Number(value);
+/** A double would round an integer above 2^53, such as a time in nanoseconds. */
+function number(value: bigint): unknown {
+  return Number.isSafeInteger(Number(value)) ? Number(value) : JSON.rawJSON(`${value}`);
 }

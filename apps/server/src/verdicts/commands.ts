@@ -1,4 +1,5 @@
 import { withoutSuffix } from '../member/member-name.ts';
+import { isProducts } from '../member/shared-settings.ts';
 import type { ClusterWatch } from '../watch/cluster-watch.ts';
 import { httpPorts } from '../watch/http-ports.ts';
 import { readyUrl } from '../watch/ready-probe.ts';
@@ -44,10 +45,16 @@ export function podCommand(
   }
   if (host === undefined || question === 'settings') return undefined;
   if (question === 'machine') return commandOf('ping -c 3', [host]);
-  const url = readyUrl(
-    product.http,
-    host,
-    httpPort ?? httpPorts(knowledge, watch.rings)(pod, host),
+  const portOf = httpPorts(knowledge, watch.rings);
+  const urlOf = (id: string): string => readyUrl(product.http, host, httpPort ?? portOf(id, host));
+  // On a shared host, a port that is only a guess may be that of a neighbour, which would answer "ready".
+  const isNeighbours = watch.members.some(
+    (other) =>
+      other.state === 'alive' &&
+      other.address.host === host &&
+      isProducts(other) &&
+      members.every(({ name }) => name !== other.name) &&
+      urlOf(withoutSuffix(other.name)) === urlOf(pod),
   );
-  return `curl --max-time 10 ${urlWord(url)}`;
+  return isNeighbours ? undefined : `curl --max-time 10 ${urlWord(urlOf(pod))}`;
 }

@@ -9,6 +9,7 @@ import {
 } from '../member/shared-settings.ts';
 import type { Departure } from '../watch/departures.ts';
 import type { MemberSnapshot } from '../watch/member-snapshots.ts';
+import { isDialled } from '../watch/ring-hosts.ts';
 import { sentence } from './ring-words.ts';
 import type { ClusterSnapshot } from './snapshot.ts';
 import { missingOf } from './unavailable.ts';
@@ -61,6 +62,7 @@ export function issuesOf(snapshot: ClusterSnapshot): readonly Issue[] {
     groups[at] = {
       ...group,
       ids: [...group.ids, ...issue.ids],
+      sinceEach: [...(group.sinceEach ?? [group.since]), issue.since],
       accuser: isSame ? accuser : undefined,
       confirmedBy: isSame ? confirmedBy : [],
     };
@@ -147,7 +149,7 @@ export function instanceIssue(snapshot: ClusterSnapshot, position: number): Issu
     detail:
       member.state === 'left'
         ? 'Its member has left the cluster, but its entry is still in the ring.'
-        : `Gossip does not reach it: its member ${member.member.name} is ${member.state}.`,
+        : `Gossip does not reach it: its member is ${member.state}.`,
   };
 }
 
@@ -168,8 +170,12 @@ function isStarting(
   );
 }
 
-/** Live instances with one address: all requests for them reach one process. */
-export function sharedAddresses({ observed, isDown, watch }: ClusterSnapshot): readonly Issue[] {
+/** Live instances with one address: all requests for them reach one process. A ring that only lists processes gets none. */
+export function sharedAddresses(snapshot: ClusterSnapshot): readonly Issue[] {
+  const { observed, isDown, watch } = snapshot;
+  const { rules } = snapshot.ring;
+  const placesKeys = rules.strategy.value !== 'list';
+  if (!(placesKeys || rules.writesToAny || rules.partitions || isDialled(rules))) return [];
   const { inspection, unixMs } = observed;
   const live = inspection.instances.filter(
     ({ id, addr }, at) => addr !== '' && !isDown(id) && inspection.isFresh(at, unixMs),
@@ -180,7 +186,7 @@ export function sharedAddresses({ observed, isDown, watch }: ClusterSnapshot): r
       const ids = instances.map(({ id }) => id);
       const registered = instances.map(({ registeredUnixS }) => registeredUnixS * 1000);
       const since = Math.min(unixMs, Math.max(...registered) || watch.startUnixMs);
-      const detail = `All have the address ${addr}, so their replicas go to one process.`;
+      const detail = `All have the address ${addr}, so their ${placesKeys ? 'replicas' : 'requests'} go to one process.`;
       return { kind: 'address', ids, since, confirmedBy: [], detail };
     });
 }
@@ -197,7 +203,7 @@ function driftIssue({ ring, observed, members, isDown, watch }: ClusterSnapshot)
   const { factor, zones, timeoutMs } = ring.rules;
   if (settings.size > 0 && !settings.has(watch.ownId ?? '')) {
     const told = { factor: factor.value, zones: zones.value, timeoutMs: timeoutMs.value };
-    settings.set(watch.kv.name, observerSettings(told));
+    settings.set(watch.instanceNames.of(watch.kv.name), observerSettings(told));
   }
   const found = differences(settings);
   if (found.length === 0) return [];
@@ -223,7 +229,9 @@ function aloneIssue({ watch, observed }: ClusterSnapshot): readonly Issue[] {
       since: lastOther?.unixMs ?? watch.startUnixMs,
       confirmedBy: [],
       detail:
-        readiness.type === 'ready' ? `${name} sees no other member.` : sentence(readiness.reason),
+        readiness.type === 'ready'
+          ? `${watch.instanceNames.of(name)} sees no other member.`
+          : sentence(readiness.reason),
       tried,
     },
   ];

@@ -7,6 +7,8 @@ import type { KeyHash } from '../contract/schema/owners.ts';
 export interface KeyFormat {
   readonly hash: KeyHash;
   readonly tenant: string | undefined;
+  /** The caller has chosen the hash, so a key without braces is meant as it is. */
+  readonly isChosen?: boolean;
 }
 
 /** Where a key is on the ring. @throws {ProblemError} */
@@ -18,8 +20,10 @@ export function keyPlace(key: string | number, format: KeyFormat): number {
       return fnv1a(encodeUtf8(text));
     case 'fnv1-32':
       return fnv1(encodeUtf8(text));
-    case 'tenant-labels':
-      return fnv1(encodeUtf8(tenantOf(format) + streamText(text)));
+    case 'tenant-labels': {
+      const isRaw = format.isChosen === true && !text.includes('{');
+      return fnv1(encodeUtf8(tenantOf(format) + (isRaw ? text : streamText(streamLabels(text)))));
+    }
     case 'mimir-series':
       return fnv1(encodeUtf8(tenantOf(format) + seriesText(text)));
     case 'trace-id':
@@ -46,22 +50,35 @@ export function noTenant(detail: string): ProblemError {
 const SELECTOR = /^\s*([\w:]*)\s*(?:\{(.*)\}\s*)?$/s;
 const LABEL = /\s*([\w.]+)\s*=\s*("(?:[^"\\]|\\.)*")\s*(?:,\s*|$)/gy;
 
-/** Names and quoted values of `metric{name="value"}`, sorted by name as the products do. Empty labels do not count. */
+/**
+ * Names and quoted values of `metric{name="value"}`, sorted by name as the products do. Empty labels do not count.
+ * Undefined for any other text, and for a set without labels or with a name twice.
+ */
 function labelsOf(text: string): readonly (readonly [string, string])[] | undefined {
   const [isSelector, metric, inside = ''] = SELECTOR.exec(text) ?? [];
   const matches = [...inside.matchAll(LABEL)];
   if (!isSelector || matches.map(([all]) => all).join('') !== inside) return undefined;
-  return matches
+  const labels = matches
     .map(([, name = '', quoted = '']) => [name, quoted] as const)
     .concat(metric ? [['__name__', `"${metric}"`]] : [])
     .filter(([, quoted]) => quoted !== '""')
     .sort(([a], [b]) => (a < b ? -1 : 1));
+  return labels.length > 0 && new Map(labels).size === labels.length ? labels : undefined;
 }
 
-/** `{a="1", b="2"}`. A key that is no set of labels is hashed as it is. */
-function streamText(text: string): string {
+/** The labels of a stream or of a profile series. @throws {ProblemError} for other text, whose hash would name the wrong instances */
+function streamLabels(text: string): NonNullable<ReturnType<typeof labelsOf>> {
   const labels = text.includes('{') ? labelsOf(text) : undefined;
-  return labels ? `{${labels.map(([name, quoted]) => `${name}=${quoted}`).join(', ')}}` : text;
+  if (labels !== undefined) return labels;
+  throw wrongKey(
+    text,
+    'all labels of a series as a query shows them, in the form {name="value", …}. A name for /ingest is not enough, because the product adds labels to it',
+  );
+}
+
+/** `{a="1", b="2"}`. */
+function streamText(labels: Iterable<readonly [string, string]>): string {
+  return `{${[...labels].map(([name, quoted]) => `${name}=${quoted}`).join(', ')}}`;
 }
 
 /** Labels that Pyroscope's ingesters add after the distributor has hashed a series. */
@@ -70,24 +87,23 @@ const ADDED_BY_INGESTERS = /^__(profile_type|type|unit|period_type|period_unit|s
 /**
  * A Pyroscope series as its distributor hashes it, from the labels that a query shows. `__delta__` is hashed but never
  * stored. `/ingest` and OTLP set it to false, and leave a label that tells; other clients may set it too.
- * @throws {ProblemError} for a selector without a profile type, which cannot have all labels of a series
+ * @throws {ProblemError} for a selector without a profile type or a service, which cannot have all labels of a series
  */
 export function pyroscopeSeries(text: string): { readonly key: string; readonly note?: string } {
-  const given = text.includes('{') ? labelsOf(text) : undefined;
-  if (given === undefined) return { key: text };
+  const given = streamLabels(text);
   const labels = new Map(given.filter(([name]) => !ADDED_BY_INGESTERS.test(name)));
   // A selector begins with the profile type, whose first part is the name.
   const type = labels.get('__name__') ?? new Map(given).get('__profile_type__');
-  if (type === undefined)
+  if (type === undefined || !labels.has('service_name'))
     throw wrongKey(
       text,
-      'a series with all its labels, __name__ included: fewer labels have another token',
+      'a series with all its labels, __name__ and service_name included: fewer labels have another token',
     );
   labels.set('__name__', type.replace(/:.*"$/s, '"'));
   const isStated = /[{,]\s*__delta__\s*=/.test(text);
   const isSet = labels.has('pyroscope_spy') || labels.has('__otel__');
   if (!isStated && isSet) labels.set('__delta__', '"false"');
-  const key = `{${[...labels].map(([name, quoted]) => `${name}=${quoted}`).join(', ')}}`;
+  const key = streamText(labels);
   if (isStated) return { key };
   const note = isSet
     ? 'Assumed: the series was sent with __delta__="false", as /ingest and OTLP do. Pyroscope hashes that label but does not store it. If it had none, add __delta__="".'

@@ -32,6 +32,11 @@ export function sourceWords({ source, origin }: Setting, product = 'product'): s
   }
 }
 
+/** What to call the node that answers. A member's name has a random suffix, and may be that of its host. */
+export function nodeName({ self, instance }: Pick<ClusterView, 'self' | 'instance'>): string {
+  return instance ?? self;
+}
+
 /** Names that a sentence lists before it only counts the rest. */
 const MAX_NAMED = 6;
 

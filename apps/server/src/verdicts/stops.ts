@@ -1,4 +1,5 @@
 // Tells the pods that have just failed from those that went in an earlier scale-down or rollout.
+import { formatAddress } from '@ml/transport/internal';
 import { currentLast, type MemberSnapshot } from '../watch/member-snapshots.ts';
 import { REFUSED } from '../watch/ready-probe.ts';
 import { isRunning, podOf } from './components.ts';
@@ -40,17 +41,28 @@ export function presentStops(
   return [...together.sort((a, b) => ids.indexOf(a.id) - ids.indexOf(b.id)), ...earlier];
 }
 
-/** Whether a pod has recently crashed twice, or ended three times at one IP. Each of its processes is a member of its own. */
-export function isInCrashLoop({ everyone, observed }: ClusterSnapshot, id: string): boolean {
+/**
+ * Whether a pod has recently crashed twice or, on Kubernetes, ended three times at one IP, as a failing liveness probe makes
+ * it. Elsewhere, a graceful stop is somebody's decision. Each of its processes is a member of its own.
+ */
+export function isInCrashLoop({ everyone, observed, watch }: ClusterSnapshot, id: string): boolean {
   const processes = everyone.filter((one) => podOf(one) === id).sort(currentLast);
-  const host = processes.at(-1)?.member.address.host;
-  const ended = processes
+  const last = processes.at(-1);
+  const ended = processes.filter((one) => {
+    const { member, state, probe, sinceUnixMs = 0 } = one;
+    // Processes on one host can have one name, so a live one has ended only if another has taken its address.
+    if (state === 'alive' && probe?.answer !== REFUSED)
+      return (
+        one !== last &&
+        formatAddress(member.address) === formatAddress(last?.member.address ?? member.address)
+      );
+    if (isRunning(one)) return one !== last || probe?.answer === REFUSED;
+    if (observed.unixMs - sinceUnixMs >= CRASH_LOOP_MS) return false;
     // A restarted container keeps its IP. A rollout replaces the pod, which then has a new IP and no previous log.
-    .filter(({ state, member }) => state !== 'left' || member.address.host === host)
-    .filter(
-      (one, at, all) => at < all.length - 1 || !isRunning(one) || one.probe?.answer === REFUSED,
-    )
-    .filter((one) => isRunning(one) || observed.unixMs - (one.sinceUnixMs ?? 0) < CRASH_LOOP_MS);
+    const isRestart =
+      watch.knowledge.isOnKubernetes && member.address.host === last?.member.address.host;
+    return state === 'dead' || isRestart;
+  });
   return ended.length >= 3 || ended.filter(({ state }) => state !== 'left').length >= 2;
 }
 

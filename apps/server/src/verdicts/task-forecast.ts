@@ -22,6 +22,9 @@ interface Rings {
   readonly unixMs: number;
 }
 
+/** The draws of a ring with up to so many keys and workers. A larger one gets fewer. */
+const [MAX_DRAWS, FEW_KEYS, FEW_WORKERS] = [32, 100, 8];
+
 type Counts = Omit<TaskForecast, 'workers'>;
 
 /**
@@ -33,37 +36,53 @@ export function* forecastTasks(
   { ring, change, unixMs, down }: Question,
 ): Generator<number, TaskForecast> {
   const { desc } = ring.now(unixMs).inspection;
-  const staying = descAfter(desc, change, ring.rules.zones.value, unixMs).filter(
-    ({ id }) => !down.includes(id),
-  );
-  const rings = {
-    before: inspect(desc, ring.rules, unixMs),
-    after: inspect(staying, ring.rules, unixMs),
-    isRemoval: change.type === 'remove' || change.type === 'lose',
-    unixMs,
-  };
+  const before = inspect(desc, ring.rules, unixMs);
+  const isRemoval = change.type === 'remove' || change.type === 'lose';
+  const draws = isRemoval ? 1 : drawsFor(reports, desc);
   const calls: Counts[] = [];
-  for (const ofCall of Map.groupBy(reports, ({ call }) => call).values())
-    calls.push(yield* forecastCall(ofCall, rings));
-  const total = (field: 'tasks' | 'moved' | 'unserved'): number =>
-    calls.reduce((sum, call) => sum + call[field], 0);
+  let workers = 0;
+  for (let draw = 0; draw < draws; draw++) {
+    const staying = descAfter(desc, change, { zoneAware: ring.rules.zones.value, unixMs, draw });
+    const after = inspect(
+      staying.filter(({ id }) => !down.includes(id)),
+      ring.rules,
+      unixMs,
+    );
+    workers = after.owners(unixMs).candidates().length;
+    for (const ofCall of Map.groupBy(reports, ({ call }) => call).values())
+      calls.push(yield* forecastCall(ofCall, { before, after, isRemoval, unixMs }));
+  }
+  const mean = (field: 'tasks' | 'moved' | 'unserved'): number =>
+    calls.reduce((sum, call) => sum + call[field], 0) / draws;
+  // Rounded up, because 0 would promise that nothing moves or stops.
   return {
-    workers: rings.after.owners(unixMs).candidates().length,
-    tasks: total('tasks'),
-    moved: total('moved'),
-    unserved: total('unserved'),
+    workers,
+    tasks: mean('tasks'),
+    moved: Math.ceil(mean('moved')),
+    unserved: Math.ceil(mean('unserved')),
     isExact: calls.length > 0 && calls.every(({ isExact }) => isExact),
   };
 }
 
-function descAfter(desc: RingDesc, change: Change, zoneAware: boolean, unixMs: number): RingDesc {
+/** What new workers get depends on their ids and tokens, so the forecast is a mean. Many keys or workers average out by themselves. */
+function drawsFor(reports: readonly TaskReport[], desc: RingDesc): number {
+  const keys = reports.reduce((sum, { tasks }) => sum + tasks.length, 0);
+  return Math.ceil(MAX_DRAWS / Math.max(1, keys / FEW_KEYS, desc.size / FEW_WORKERS));
+}
+
+function descAfter(
+  desc: RingDesc,
+  change: Change,
+  { zoneAware, unixMs, draw }: { zoneAware: boolean; unixMs: number; draw: number },
+): RingDesc {
   // The tasks of a lost zone move, unlike its data.
   if (change.type === 'lose') return desc.filter(({ zone }) => zone !== change.zone);
   const heartbeatUnixS = Math.floor(unixMs / 1000);
   return RingDesc.of(
-    holdersAfter({ holders: desc.instances, zoneAware }, change).map(
+    holdersAfter({ holders: desc.instances, zoneAware }, change, draw).map(
       ({ id, zone, tokens }) =>
-        desc.get(id) ?? InstanceDesc.of({ id, zone, tokens, state: 'ACTIVE', heartbeatUnixS }),
+        desc.get(id) ??
+        InstanceDesc.of({ id: `${id}/${draw}`, zone, tokens, state: 'ACTIVE', heartbeatUnixS }),
     ),
   );
 }
@@ -91,17 +110,27 @@ function* forecastCall(reports: readonly TaskReport[], rings: Rings): Generator<
   if (!isExact && isRemoval) {
     const workers = after.owners(unixMs).candidates();
     const room = workers.reduce((sum, { id }) => sum + limitOf(id), 0);
-    const moved =
-      room === 0 ? 0 : [...workerOf.values()].filter((id) => !after.desc.has(id)).length;
+    const running = countsOf(workerOf.values());
+    const orphans = [...workerOf.values()].filter((id) => !after.desc.has(id)).length;
+    // At worst, they all go to the worker with the least room.
+    const free = workers.map(({ id }) => Math.max(0, limitOf(id) - (running.get(id) ?? 0)));
+    const moved = room === 0 ? 0 : Math.min(orphans, ...free);
     return { tasks, moved, unserved: Math.max(0, tasks - room), isExact };
   }
   const then = yield* assign(keys, after, isBalanced, unixMs);
-  const served = [...Map.groupBy([...then.values()], (id) => id)].reduce(
-    (sum, [id, { length }]) => sum + Math.min(length, limitOf(id)),
-    0,
-  );
-  const moved = [...then].filter(([key, id]) => id !== now.get(key)).length;
+  const kept = countsOf([...then].flatMap(([key, id]) => (id === now.get(key) ? id : [])));
+  let [served, moved] = [0, 0];
+  for (const [id, owned] of countsOf(then.values())) {
+    const running = Math.min(owned, limitOf(id));
+    served += running;
+    // A worker keeps the tasks that it runs, so a key moves only into the room that they leave.
+    moved += Math.max(0, running - (kept.get(id) ?? 0));
+  }
   return { tasks, moved, unserved: keys.length - served, isExact: isExact && isRemoval };
+}
+
+function countsOf(ids: Iterable<string>): ReadonlyMap<string, number> {
+  return new Map(Array.from(Map.groupBy(ids, String), ([id, { length }]) => [id, length]));
 }
 
 /** The id of each key's worker. A key without one is left out. */

@@ -22,7 +22,7 @@ export interface Unavailable {
 
 type Absent = Pick<Departure, 'id' | 'zone'> & Partial<Departure>;
 
-/** The instances that the restart gate waits for: they are out of their ring, and were neither replaced nor forgotten. */
+/** The instances that the restart gate may wait for: they are out of their ring, and were neither replaced nor forgotten. */
 export function awaitedOf({ ring, observed }: ClusterSnapshot): readonly Departure[] {
   const excluded = ring.rules.excludedZones.value;
   return ring.departures.missing.filter(

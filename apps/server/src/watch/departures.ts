@@ -1,4 +1,4 @@
-import { crashedUnixSOf, FORGOTTEN_ADDR } from '@ml/ring/internal';
+import { crashedUnixSOf, FORGOTTEN_ADDR, unreplacedUnixSOf } from '@ml/ring/internal';
 import { InstanceDesc, RingDesc } from '@ml/ring/model';
 import { BoundedMap } from '@ml/runtime/internal';
 import { type End, type Start, successorsOf } from './succession.ts';
@@ -7,6 +7,8 @@ import { type End, type Start, successorsOf } from './succession.ts';
 export interface Departure {
   readonly id: string;
   readonly zone: string;
+  /** Its address in the ring. Empty if this node never saw it. */
+  readonly addr: string;
   /** When its entry was removed. */
   readonly unixMs: number;
   /** Its last heartbeat, if it fell silent and others removed its entry. Undefined if it left gracefully. */
@@ -102,6 +104,7 @@ export class Departures {
         this.#depart(entry, Math.min(unixMs, entry.heartbeatUnixS * 1000), crashedUnixSOf(entry));
       } else if (!old.isLeft) this.#depart(old, unixMs, crashedUnixSOf(entry) ?? silentSince(old));
       if (entry.addr === FORGOTTEN_ADDR) this.#forget(entry.id);
+      else this.#confirm(entry.id, unreplacedUnixSOf(entry) * 1000);
     }
     // Without a tombstone: the key was deleted, or this node was cut off for longer than tombstones last.
     for (const [at, old] of before.instances.entries()) {
@@ -125,7 +128,7 @@ export class Departures {
   }
 
   #depart(instance: InstanceDesc, unixMs: number, crashedUnixS: number | undefined): void {
-    const { id, zone, registeredUnixS, heartbeatUnixS } = instance;
+    const { id, zone, addr, registeredUnixS, heartbeatUnixS } = instance;
     this.#hasChanged = true;
     if (this.#lastHeartbeatOf(id) !== undefined) return;
     const crashedUnixMs =
@@ -133,6 +136,7 @@ export class Departures {
     this.#gone.set(id, {
       id,
       zone,
+      addr,
       unixMs,
       crashedUnixMs,
       heartbeatUnixS,
@@ -142,6 +146,14 @@ export class Departures {
       endedUnixMs: crashedUnixMs ?? unixMs - 1000,
       isGraceful: crashedUnixMs === undefined,
     });
+  }
+
+  /** A node that has watched for longer knows which of the starts were only restarts. */
+  #confirm(id: string, unreplacedUnixMs: number): void {
+    const gone = this.#gone.get(id);
+    if (gone === undefined || unreplacedUnixMs <= (gone.unreplacedUnixMs ?? 0)) return;
+    this.#hasChanged = true;
+    this.#gone.set(id, { ...gone, unreplacedUnixMs });
   }
 
   #forget(id: string): void {

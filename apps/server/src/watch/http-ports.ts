@@ -22,21 +22,24 @@ export function ringAddress(
   return host === undefined ? undefined : { host, port };
 }
 
-/** Finds a pod's port in the rings that have HTTP addresses, or else in the configuration of its host or its component. */
+/** Finds a pod's port in its present or last entry in a ring with HTTP addresses, or else in the configuration of its host or its component. */
 export function httpPorts(knowledge: RingKnowledge, rings: readonly RingWatch[]): PortOf {
   const { product, httpPort, configHosts = [] } = knowledge;
   if (product === undefined || httpPort !== undefined) return () => undefined;
   // An admin server takes /ready away from the port in the ring.
   const hasAdminPort = product.facts.adminPort?.(product.sources.main) !== undefined;
-  const entries = rings
-    .filter(({ rules }) => rules.hasHttpAddress === true && !hasAdminPort)
-    .flatMap(({ stored }) => stored.instances)
-    .map(({ id, addr }) => ({ id, ...ringAddress(addr) }));
-  const byHost = Map.groupBy(entries, ({ host = '' }) => host);
+  const withPorts = rings.filter(({ rules }) => rules.hasHttpAddress === true && !hasAdminPort);
+  const byHost = (entries: readonly { readonly id: string; readonly addr: string }[]) =>
+    Map.groupBy(
+      entries.map(({ id, addr }) => ({ id, ...ringAddress(addr) })),
+      ({ host = '' }) => host,
+    );
+  const present = byHost(withPorts.flatMap(({ stored }) => stored.instances));
+  const former = byHost(withPorts.flatMap(({ departures }) => departures.missing));
   return (pod, host) => {
-    const registered = byHost.get(host) ?? [];
+    const registered = present.get(host) ?? [];
     return (
-      registered.find(({ id }) => id === pod)?.port ??
+      [...registered, ...(former.get(host) ?? [])].find(({ id }) => id === pod)?.port ??
       onlyPort(configHosts.filter((one) => one.host === host || one.host.split('.')[0] === pod)) ??
       componentPort(knowledge, componentsOfPod(pod)[0] ?? '') ??
       onlyPort(registered)

@@ -23,7 +23,7 @@ export class ServiceHistory {
   readonly #processes = new BoundedMap<string, Process>(MAX_PROCESSES);
   readonly #dismissed: Set<string>;
 
-  /** @param dismissed the ids of members that never count as missing */
+  /** @param dismissed the ids of members that do not count as missing, unless they report again */
   constructor(dismissed: readonly string[] = []) {
     this.#dismissed = new Set(dismissed);
   }
@@ -71,6 +71,7 @@ export class ServiceHistory {
       // A member that gives no report has an unknown start, and replaces nobody.
       const startedUnixMs = known?.startedUnixMs || unixMs - (upMs.get(id) ?? unixMs);
       const state = upMs.has(id) ? 'present' : 'silent';
+      if (state === 'present') this.#dismissed.delete(id);
       const lastSeenUnixMs = state === 'silent' && known ? known.lastSeenUnixMs : unixMs;
       this.#processes.set(id, { id, name, address, startedUnixMs, lastSeenUnixMs, state });
     }

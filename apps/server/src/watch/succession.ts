@@ -18,6 +18,8 @@ export interface Start {
 export interface End extends Start {
   readonly endedUnixMs: number;
   readonly isGraceful: boolean;
+  /** No process that has started up to this time is its successor. */
+  readonly unreplacedUnixMs?: number;
 }
 
 /**
@@ -78,7 +80,8 @@ class FreeStarts {
 
   /** Takes the first start after an end, or the surge before it if the names show the rollout of a Deployment. */
   takeNext(end: End, withinMs: number): Start | undefined {
-    const after = (unixMs: number): number => this.#countUntil(Math.max(unixMs, end.startedUnixMs));
+    const after = (unixMs: number): number =>
+      this.#countUntil(Math.max(unixMs, end.startedUnixMs, end.unreplacedUnixMs ?? 0));
     const next = after(end.endedUnixMs);
     const { deployment, template } = podOf(end);
     for (let at = after(end.endedUnixMs - SURGE_MS); deployment && at < next; at++) {

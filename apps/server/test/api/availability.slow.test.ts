@@ -188,8 +188,8 @@ describe('the ring that takes the data', () => {
 
 test.each([
   [
-    '{__name__="cpu", __type__="cpu", __service_name__="a", pyroscope_spy="x"}',
-    '{__name__="cpu", pyroscope_spy="x", __delta__="false"}',
+    '{__name__="cpu", __type__="cpu", __service_name__="a", pyroscope_spy="x", service_name="a"}',
+    '{__name__="cpu", pyroscope_spy="x", service_name="a", __delta__="false"}',
     true,
   ],
   [
@@ -198,8 +198,8 @@ test.each([
     true,
   ],
   [
-    '{__profile_type__="cpu:a:b:c:d", __delta__="", __otel__="true"}',
-    '{__otel__="true", __name__="cpu"}',
+    '{__profile_type__="cpu:a:b:c:d", __delta__="", __otel__="true", service_name="a"}',
+    '{__otel__="true", service_name="a", __name__="cpu"}',
     false,
   ],
 ])('Pyroscope hashes the series %s as %s', (shown, key, isAssumed) => {
@@ -209,6 +209,7 @@ test.each([
 
 test('a selector without a profile type gets no verdict, because it is no series of Pyroscope', async () => {
   await using cluster = await observed(pyroscope(), many('i', 3));
+  await cluster.sim.during(cluster.observer.kv.ready());
   const owners = async (key: string) =>
     (await cluster.app.inject({ url: '/api/v1/owners', query: { key, tenant: 'a' } })).json();
   expect(await owners('{__name__="cpu", service_name="cart5"}')).toHaveProperty('walk');

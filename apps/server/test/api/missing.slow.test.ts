@@ -104,14 +104,82 @@ test('a rollout that kills the old pod after the new one has started ends health
   expect((await verdict()).word).toBe('Healthy');
 });
 
-test('a scale-down ends healthy, while the restart gate still names what it waits for', async () => {
-  const { all, app, stop, wait, verdict } = await servers(['s-3', 's-2', 's-1', 's-0']);
-  await stop(all[0]);
-  await wait(1);
-  expect((await verdict()).headline).toBe('s-3 is missing');
-  await wait(4);
+test.each([['s-3', 's-2', 's-1', 's-0'], [...'dcba'], [...'cba']])(
+  'the scale-down of %s ends healthy, and the gate opens unless its caller has been waiting',
+  async (...ids) => {
+    const { all, app, get, stop, wait, verdict } = await servers(ids);
+    const gate = `safe-to-restart?target=${ids[1]}`;
+    await wait(2);
+    await stop(all[0]);
+    await wait(1);
+    expect((await verdict()).headline).toBe(`${ids[0]} is missing`);
+    const { status, awaited } = await get(gate);
+    expect(status).toBe(409);
+    await wait(2.1);
+    expect((await verdict()).word).toBe('Healthy');
+    expect((await run(app, 'ring show')).text).toContain(`now: any one of ${ids.length - 1}`);
+    expect(await get(gate)).toMatchObject({ ids: [ids[1]] });
+    const again = `${gate}&awaited=${encodeURIComponent(JSON.stringify(awaited))}`;
+    expect((await get(again)).status).toBe(409);
+  },
+);
+
+test('two of three servers are healthy once the third is forgotten', async () => {
+  const { cluster, all, app, kill, wait, verdict } = await servers([...'abc']);
+  kill(all[0]);
+  await wait(5);
+  await cluster.during(run(app, 'ring forget a'));
+  await wait(0.1);
+  expect(await verdict()).toMatchObject({ tone: 'ok', headline: 'All 2 instances are healthy' });
+});
+
+test('servers that restart long after a crash agree with their peers, until it is forgotten', async () => {
+  const { cluster, all, kill, start, stop, wait } = await servers([...'abcd']);
+  const crashedAt = cluster.runtime.clock.unixMs();
+  const viewOf = async (node) =>
+    JSON.parse((await run(pagesOf(node, cluster), 'ring show --json')).text).cluster;
+  const restart = async (at: number) => {
+    await stop(all[at]);
+    all[at] = await start(all[at].config.ring.instanceId);
+  };
+  kill(all[0]);
+  // The last one to restart sees only servers that have registered after the crash.
+  for (const at of [1, 2, 3]) {
+    await wait(10);
+    await restart(at);
+    for (const node of all.slice(1)) {
+      const { issues, safeToRestart } = await viewOf(node);
+      expect([issues, safeToRestart.instances]).toMatchObject([[{ ids: ['a'], crashed: true }], 0]);
+      expect(Math.abs(issues[0].since - crashedAt)).toBeLessThan(16_000);
+    }
+  }
+  await cluster.during(run(await pagesOf(all[1], cluster).ready(), 'ring forget a'));
+  await wait(10);
+  await restart(2);
+  for (const node of all.slice(1)) expect((await viewOf(node)).issues).toEqual([]);
+});
+
+test.each(['a', 'e'])('a server named %s ends a crash whose tombstone was renewed', async (id) => {
+  const { all, kill, start, wait, verdict } = await servers([...'abcd']);
+  kill(all[0]);
+  await wait(20);
+  await start(id);
   expect((await verdict()).word).toBe('Healthy');
-  expect((await run(app, 'ring show')).text).toContain('nothing, because s-3 left the ring');
+  await wait(10);
+  expect((await verdict()).word).toBe('Healthy');
+});
+
+test('renewed tombstones remove no instance when a long partition heals', async () => {
+  const { cluster, all, get, wait } = await servers([...'abcd']);
+  const ips = all.map(({ ip }) => ip);
+  const cut = cluster.network.partition(ips.slice(0, 2), ips.slice(2));
+  await wait(20);
+  cut[Symbol.dispose]();
+  for (let seconds = 0; seconds < 180; seconds++) {
+    await cluster.runtime.runFor(1000);
+    expect(all.map(({ desc, config }) => desc.has(config.ring.instanceId))).not.toContain(false);
+  }
+  expect(await get('cluster')).toMatchObject({ healthy: 4, issues: [] });
 });
 
 test('the journal names a member by its instance, and counts it once', async () => {

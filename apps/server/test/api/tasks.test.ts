@@ -207,7 +207,8 @@ test.each([
   await runtime.settle(workers[0].ring.leave());
   await runtime.runFor(10_000);
   const { tasks, states } = await ask();
-  const moved = tasks.filter(({ key, worker }) => before.get(key) !== worker).length;
+  const running = tasks.filter(({ state }) => state === 'running');
+  const moved = running.filter(({ key, worker }) => before.get(key) !== worker).length;
   const unserved = states.unserved ?? 0;
   expect(predicted).toEqual({ workers: 2, tasks: size, moved, unserved, isExact: true });
   expect(forecastWords({ type: 'remove' }, predicted).isBad).toBe(unserved > 0);
@@ -246,3 +247,12 @@ test('dead workers leave the tasks degraded, also after the ring has dropped the
     '24 tasks on 1 worker, 2 workers missing',
   ]);
 });
+
+test.each(['docs', 'blog', 'shop', 'news'])(
+  'the forecast for one more worker is an average, also for the single key %s',
+  async (key) => {
+    const { ask, forecast } = await fleet(({ ring }) => ring.runPerKey([key], forever));
+    await ask();
+    expect(await forecast({ type: 'add' })).toMatchObject({ tasks: 1, moved: 1, isExact: false });
+  },
+);

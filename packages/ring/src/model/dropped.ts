@@ -1,4 +1,4 @@
-import type { InstanceDesc } from './instance.ts';
+import { InstanceDesc } from './instance.ts';
 
 /**
  * The tombstone of a silent instance records its last heartbeat. The entry's own heartbeat field holds the time of the
@@ -7,6 +7,8 @@ import type { InstanceDesc } from './instance.ts';
  * readers of a ring skip tombstones.
  */
 const LAST_HEARTBEAT = 0x6d6cn;
+/** A second such number, for {@link Crash.unreplacedUnixS}. */
+const UNREPLACED = 0x6d6dn;
 
 /** The address in the tombstone of an instance that will not return. R-62 */
 export const FORGOTTEN_ADDR = 'forgotten';
@@ -35,4 +37,28 @@ export function tombstoneOf(
 export function crashedUnixSOf(tombstone: InstanceDesc): number | undefined {
   const unixS = tombstone.versions.get(LAST_HEARTBEAT);
   return unixS === undefined ? undefined : Number(unixS);
+}
+
+/** What a member knows of a crashed instance that nothing has replaced. */
+export interface Crash {
+  readonly id: string;
+  readonly zone: string;
+  readonly crashedUnixS: number;
+  /** No instance that has registered up to this time has replaced it. */
+  readonly unreplacedUnixS: number;
+}
+
+/** A new tombstone, dated `unixS`, that keeps a crash known to members that start later. */
+export function crashTombstone(crash: Crash, unixS: number): InstanceDesc {
+  const { id, zone, crashedUnixS, unreplacedUnixS } = crash;
+  const versions = new Map([
+    [LAST_HEARTBEAT, BigInt(crashedUnixS)],
+    [UNREPLACED, BigInt(unreplacedUnixS)],
+  ]);
+  return InstanceDesc.of({ id, zone }).tombstone(unixS).with({ versions });
+}
+
+/** {@link Crash.unreplacedUnixS} of a {@link crashTombstone}. 0 for any other tombstone. */
+export function unreplacedUnixSOf(tombstone: InstanceDesc): number {
+  return Number(tombstone.versions.get(UNREPLACED) ?? 0);
 }

@@ -1,6 +1,6 @@
 import { redacted } from '../../contract/credentials.ts';
 import { count, percent } from '../../contract/format.ts';
-import { issueAdvice, issueCause, issueLine } from '../../contract/issue-words.ts';
+import { issueAdvice, issueCause, issueLine, onsetsOf } from '../../contract/issue-words.ts';
 import type { ClusterView, PartitionView, ProductView } from '../../contract/schema/cluster.ts';
 import type { InstanceView } from '../../contract/schema/instances.ts';
 import { relative, rfc3339 } from '../../contract/time.ts';
@@ -15,6 +15,7 @@ import {
   keyUse,
   limitWords,
   lostWords,
+  nodeName,
   podWords,
   productFails,
   productWords,
@@ -79,11 +80,11 @@ export function ringText(
 
 /** The verdict, the action, and the state of the ring. In a working cluster of ml-servers, that state is the verdict. */
 function leadLines(cluster: ClusterView, url: string | undefined): readonly string[] {
-  const { product, action, ring, total, healthy, self, ifDown, issues } = cluster;
+  const { product, action, ring, total, healthy, ifDown, issues } = cluster;
   const { length: missing } = issues.flatMap(({ kind, ids }) => (kind === 'missing' ? ids : []));
   const state =
     total === 0
-      ? `Ring ${ring.name} has no instances: its key ${ring.key} is empty or missing on ${self}.`
+      ? `Ring ${ring.name} has no instances: its key ${ring.key} is empty or missing on ${nodeName(cluster)}.`
       : `Ring ${ring.name}: ${healthy} of ${total} instances are healthy${ifDown ? `, but ${ifDown.ids.length} may be down` : ''}.${missing > 0 ? ` ${missing} more ${missing === 1 ? 'is' : 'are'} missing.` : ''}`;
   const steps = (action ? [action, ...(action.further ?? [])] : []).flatMap((step) => {
     const command = commandAt(step, url && redacted(url));
@@ -162,7 +163,10 @@ function troubleLines(cluster: ClusterView): readonly string[] {
     ...podWords(product).flatMap((pods) => line(`${pods.count}: ${pods.troubles}`)),
     ...causes.flatMap(({ cause, fix }) => line(cause, fix)),
     ...issues.flatMap((issue) => {
-      const title = issueLine(issue, (ids) => ids.join(', '));
+      const each = onsetsOf(issue).map(({ id, since }) =>
+        since === issue.since ? id : `${id} ${relative(since, now)}`,
+      );
+      const title = issueLine(issue, () => each.join(', '));
       return line(
         `${relative(issue.since, now)}: ${title}. ${issueCause(issue)}`,
         issueAdvice(issue),

@@ -88,9 +88,13 @@ export const issueSchema = z
       .describe(
         'gone: gossip says dead or left, or its HTTP port has closed. stuck: no heartbeat, but gossip reaches it. silent: no heartbeat, and gossip knows no member of that name. missing: it is out of the ring, and has not returned, been replaced or been forgotten. suspected: it sent a heartbeat recently, but does not answer gossip now. unconfirmed: gossip knows no member of that name, and this node has seen no recent heartbeat arrive. alone: this node sees no other member, though it has addresses to join. unreachable: no other member can reach this node. drift: the settings of nodes differ; only ml-server nodes announce theirs. address: live instances share an address.',
       ),
-    ids: z.array(z.string()).describe('Instances with the same problem since the same time.'),
+    ids: z.array(z.string()).describe('Instances with the same problem since about the same time.'),
     zone: z.string().optional().describe('Their zone, if they are all in one.'),
-    since: unixMs,
+    since: unixMs.describe('When the problem of the first one began.'),
+    sinceEach: z
+      .array(unixMs)
+      .optional()
+      .describe('When that of each began, in the order of `ids`. Absent if `since` holds for all.'),
     crashed: z
       .boolean()
       .optional()
@@ -290,7 +294,11 @@ export type ProductView = Described<typeof productSchema>;
 export const clusterSchema = z
   .object({
     self: z.string().describe('Name of the member that answers.'),
-    instance: z.string().optional().describe('Its instance in the ring, if it has one.'),
+    instance: z.string().optional().describe('The id of its instance, unless it only observes.'),
+    mayHaveTasks: z
+      .boolean()
+      .optional()
+      .describe('Whether programs are instances of the ring, so that /tasks may have more to say.'),
     label: z.string().describe('The cluster label; empty if there is none.'),
     now: unixMs.describe('The time that the answer is about.'),
     startedAt: unixMs.describe('When this node started. It has no earlier history.'),

@@ -7,6 +7,7 @@ import { count, type Described, share, unixMs } from './common.ts';
 const memberSchema = z
   .object({
     name: z.string(),
+    instance: z.string().optional().describe('The id of its instance, if that is another name.'),
     state: z.enum(['alive', 'suspect', 'dead', 'left']),
     addr: z.string(),
     http: z.string().optional().describe('The HTTP address of an ml-server that is no observer.'),

@@ -81,15 +81,16 @@ function spareOf(plan: RingPlan, isUsable: (id: string) => boolean): number {
   return fewest - needed;
 }
 
-/** The instances of a ring after a change. Those of a lost zone stay in it. */
+/** The instances of a ring after a change. Those of a lost zone stay in it. Each `draw` gives new ones other tokens. */
 export function holdersAfter(
   now: Pick<RingPlan, 'holders' | 'zoneAware'>,
   change: Change,
+  draw = 0,
 ): readonly Holder[] {
   const { holders } = now;
   switch (change.type) {
     case 'add':
-      return [...holders, ...newHolders(holders, change.zone, change.count)];
+      return [...holders, ...newHolders(holders, change.zone, change.count, draw)];
     case 'remove':
       return holders.filter(({ id }) => id !== change.id);
     case 'lose':
@@ -97,19 +98,24 @@ export function holdersAfter(
     case 'zone': {
       const zones = zonesOf(now);
       const size = Math.round(holders.length / Math.max(1, zones.length));
-      return [...holders, ...newHolders(holders, nextName(zones), size)];
+      return [...holders, ...newHolders(holders, nextName(zones), size, draw)];
     }
     default:
       return change satisfies never;
   }
 }
 
-function newHolders(holders: readonly Holder[], zone: string, count: number): readonly Holder[] {
+function newHolders(
+  holders: readonly Holder[],
+  zone: string,
+  count: number,
+  draw: number,
+): readonly Holder[] {
   const neighbours = holders.filter((holder) => holder.zone === zone).map(({ id }) => id);
   const taken = neighbours.length > 0 ? neighbours : [`new-${zone}-0`];
   const sizes = holders.map(({ tokens }) => tokens.size).sort((a, b) => a - b);
   const size = sizes[Math.floor(sizes.length / 2)] ?? 0;
-  const random = seededRandom(1);
+  const random = seededRandom(1 + draw);
   const names = [...taken];
   return Array.from({ length: count }, () => {
     const id = nextName(names);

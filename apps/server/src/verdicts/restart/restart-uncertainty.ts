@@ -61,5 +61,5 @@ function reasonOf(snapshot: ClusterSnapshot): string | undefined {
       (state === 'dead' && observed.unixMs - sinceUnixMs < rules.timeoutMs.value),
   );
   if (!isUnmatched || missing === undefined) return undefined;
-  return `the member ${missing.member.name} is ${missing.state}, and may be an instance of this ring`;
+  return `the member ${snapshot.watch.instanceNames.of(missing.member.name)} is ${missing.state}, and may be an instance of this ring`;
 }

@@ -1,5 +1,7 @@
+import type { InstanceDesc } from '@ml/ring';
 import { PartitionRingDesc, partitionRingCodec, partitionRingStatus } from '@ml/ring/partition';
 import type { ClusterView, ProductView, RingSummary } from '../../contract/schema/cluster.ts';
+import { identityOf } from '../../member/shared-settings.ts';
 import type { ClusterWatch } from '../../watch/cluster-watch.ts';
 import { actionOf } from '../action.ts';
 import { availabilityOf, certainlyFails, fails, isBlind } from '../availability.ts';
@@ -23,7 +25,8 @@ export function clusterView(snapshot: ClusterSnapshot): ClusterView {
   const issues = issuesOf(snapshot);
   return {
     self: watch.kv.name,
-    instance: watch.ownId,
+    instance: watch.isMember ? watch.instanceNames.of(watch.kv.name) : undefined,
+    mayHaveTasks: mayHaveTasks(snapshot),
     label: watch.kv.label,
     now: unixMs,
     startedAt: watch.startUnixMs,
@@ -58,6 +61,16 @@ export function clusterView(snapshot: ClusterSnapshot): ClusterView {
     issues,
     action: actionOf({ snapshot, rings, product, issues }),
   };
+}
+
+/** Neither a Grafana product nor ml-server runs tasks. Only a ring with ml-servers has an HTTP endpoint. */
+function mayHaveTasks({ ring: { rules }, observed, members }: ClusterSnapshot): boolean {
+  const isProgram = ({ id }: InstanceDesc): boolean => {
+    const member = members.get(id)?.member;
+    return member !== undefined && identityOf(member) === undefined;
+  };
+  if (rules.product !== undefined) return false;
+  return rules.http === undefined || observed.inspection.instances.some(isProgram);
 }
 
 /** The verdict on requests, and what explains it. */

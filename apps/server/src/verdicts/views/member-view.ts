@@ -11,12 +11,14 @@ export function memberViews(watch: ClusterWatch): readonly MemberView[] {
     .sort((a, b) => (a.name < b.name ? -1 : Number(a.name > b.name)));
 }
 
-export function memberView({ roundTrips }: ClusterWatch, snapshot: MemberSnapshot): MemberView {
+export function memberView(watch: ClusterWatch, snapshot: MemberSnapshot): MemberView {
   const { member, state, sinceUnixMs } = snapshot;
   const { name, address, incarnation } = member;
-  const last = state === 'alive' ? roundTrips.of(name) : undefined;
+  const last = state === 'alive' ? watch.roundTrips.of(name) : undefined;
+  const instance = watch.instanceNames.of(name);
   return {
     name,
+    instance: instance === name ? undefined : instance,
     state,
     addr: formatAddress(address),
     http: httpAddressOf(member),

@@ -20,14 +20,19 @@ export function ownersOf(
   { key, ...question }: Question & { readonly key: string },
 ): OwnersView {
   const { format, inspection, partitions, assumed } = lookupOf(name, ring, question);
-  const { key: hashed, note } = hashedOf(key, ring, format);
+  const { key: hashed, note: onLabels } = hashedOf(key, ring, format);
+  const onTenant =
+    (question.tenant ?? format.tenant) === format.tenant
+      ? undefined
+      : `Multi-tenancy is off, so all data belongs to the tenant ${format.tenant}, whichever a client sends.`;
+  const note = [onTenant, onLabels].filter(Boolean).join(' ') || undefined;
   const token = keyPlace(hashed, format);
   const { hash } = format;
   if (partitions !== undefined) {
     const { partition, owners } = partitionOf(ring, partitions, token);
     const walk = owners.map((owner, at) => ({ ...owner, token, replica: at + 1 }));
     const healthy = owners.filter((owner) => owner.healthy).length;
-    return { ring: name, token, hash, assumed, partition, needed: 1, healthy, walk };
+    return { ring: name, token, hash, assumed, note, partition, needed: 1, healthy, walk };
   }
   const { needed, healthy, steps } = inspection.walk(token, ring.unixMs);
   let replica = 0;
@@ -98,7 +103,8 @@ function lookupOf(
   { rules, inspection, partitions }: ReplicationSnapshot,
   asked: Question,
 ): Lookup {
-  const tenant = asked.tenant ?? rules.onlyTenant;
+  // Without multi-tenancy, a product ignores the tenant that a client sends.
+  const tenant = rules.onlyTenant ?? asked.tenant;
   const isGuess = rules.hash.source === 'assumed' && tenant !== undefined;
   const hash = asked.hash ?? (isGuess ? 'tenant-labels' : rules.hash.value);
   if (hash === undefined) throw noKeys(`The ring ${name} does not place keys by a hash.`);
@@ -108,7 +114,7 @@ function lookupOf(
       (setting) => setting.source === 'assumed' && !unused.includes(setting.name),
     ),
   );
-  const format = { hash, tenant };
+  const format = { hash, tenant, isChosen: asked.hash !== undefined };
   const size = asked.shardSize ?? rules.shardSize?.value;
   // A token alone belongs to no tenant.
   if (tenant === undefined && hash !== 'token' && (size ?? 0) > 0) {

@@ -132,8 +132,7 @@ function missingFindings({
   missing,
   shardedMaps,
 }: Omit<ServiceView, 'findings'>): ServiceFinding[] {
-  const [first] = missing;
-  if (first === undefined) return [];
+  if (missing.length === 0) return [];
   const [is, it, them] = missing.length === 1 ? ['is', 'it', 'it'] : ['are', 'they', 'them'];
   const loss =
     shardedMaps.length > 0 ? ` Items of sharded maps that only ${it} held are lost.` : '';
@@ -141,8 +140,8 @@ function missingFindings({
     {
       type: 'missing',
       tone: missing.length >= members.length ? 'bad' : 'warn',
-      cause: `${named(missing.map(({ id }) => id))} ${is} missing: ${it} crashed, hung or got cut off${missing.length > 1 ? ', the first' : ''} ${duration(at - first.lastSeenUnixMs)} ago`,
-      fix: `Restart or replace ${them}.${loss} If the service is meant to be smaller, dismiss ${them} on the page of ml-server attach, or with --dismiss=${first.id}.`,
+      cause: `${named(missing.map(({ id }) => id))} ${is} missing: ${it} crashed, hung or got cut off ${named(missing.map(({ lastSeenUnixMs }) => duration(at - lastSeenUnixMs)))} ago`,
+      fix: `Restart or replace ${them}.${loss} If the service is meant to be smaller, dismiss ${them} on the page of ml-server attach, or with ${missing.map(({ id }) => `--dismiss=${id}`).join(' ')}.`,
     },
   ];
 }

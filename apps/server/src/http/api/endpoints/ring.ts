@@ -162,7 +162,7 @@ const restartQuery = z.object({
     .min(0)
     .optional()
     .describe(
-      'How long an instance that has left the ring is waited for. Default: until it returns or is forgotten.',
+      'How long an instance that has left the ring is waited for. Default: while it is missing, or listed in awaited.',
     ),
   maxUnavailable: atLeastOne.describe(
     'How many instances may be unavailable, the target included; for a zone, how many zones. Default 1.',
