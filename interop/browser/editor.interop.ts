@@ -184,9 +184,49 @@ test('Enter in the token field completes a Delete, with a token in Cyrillic, and
   await page.getByText('This is not the token.').waitFor();
   rmSync(file);
   await page.keyboard.type(`${TOKEN}\n`);
-  await page.getByText('Restore that file').waitFor();
+  await page.getByRole('dialog').getByText('Restore that file').waitFor();
   writeFileSync(file, TOKEN);
   await page.keyboard.press('Enter');
   await expect.poll(() => stored(a, 'doomed'), SOON).toBeUndefined();
   await node.stop();
+});
+
+test.each([
+  ['unanswered', '1'],
+  ['unanswered-new', undefined],
+])('the save of %s is not taken for the change of another', async (key, before) => {
+  if (before !== undefined) await put(a, key, before);
+  const page = await open(a, before && key);
+  if (before === undefined) await type(page.getByLabel('Key', { exact: true }), key);
+  await page.route(`**/kv/${key}?*`, async (route) => {
+    await route.fetch();
+    await route.abort();
+  });
+  await type(editor(page), '{"rate": 1.50}');
+  await choose(button(page, 'Save'));
+  await page.getByText(`The change of ${key} was made after all`).waitFor();
+  await button(page, 'Delete').waitFor();
+  expect(await page.getByRole('alert').allTextContents()).toEqual([]);
+});
+
+test('a read-only token shows the values, and a save asks for the admin token', async () => {
+  const folder = scratchFolder();
+  for (const name of ['admin', 'reader']) writeFileSync(join(folder, name), `${name}-token`);
+  await using node = await TsNode.start({
+    name: 'guarded',
+    flags: {
+      ...flagsOf(folder),
+      'server.admin-token-file': join(folder, 'admin'),
+      'server.read-token-file': join(folder, 'reader'),
+    },
+  });
+  const { page } = await browser.open();
+  await page.goto(`${node.http.url}/ui/values`);
+  await type(page.getByLabel('its token'), 'reader-token\n');
+  await type(page.getByLabel('Key', { exact: true }), 'plan');
+  await type(editor(page), '1');
+  await choose(button(page, 'Save'));
+  await page.getByText('This token is read-only.').waitFor();
+  await type(page.getByLabel('takes changes only with its token'), 'admin-token\n');
+  await page.getByText('plan saved here').waitFor();
 });

@@ -1,4 +1,5 @@
 // The console shows what was asked for, as it is now, or says that it cannot.
+import { Versions, versionsCodec } from '@ml/kv/internal/pyroscope';
 import type { FastifyInstance } from 'fastify';
 import type { Page } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, expect, onTestFinished, test } from 'vitest';
@@ -40,7 +41,8 @@ function main(page: Page): Promise<string> {
 
 async function servers(count: number, ring = {}): Promise<SimCluster> {
   const cluster = new SimCluster();
-  for (let at = 0; at < count; at++) cluster.add(`ml-${at}`, { config: { ring } });
+  const memberlist = { nodeName: 'vm', randomizeNodeName: true };
+  for (let at = 0; at < count; at++) cluster.add(`ml-${at}`, { config: { ring, memberlist } });
   await cluster.start(10_000);
   return cluster;
 }
@@ -55,6 +57,8 @@ test("the Ring view offers no example of a product's series, and judges none tha
   await type(page.getByLabel('Tenant'), 'anonymous');
   await type(field, '{service_name="cart5"}\n');
   await page.getByText('fewer labels have another token').waitFor();
+  await type(field, 'shop.cpu{env=prod}\n');
+  await page.getByText('A name for /ingest is not enough').waitFor();
   expect(await page.locator('.walk').count()).toBe(0);
 });
 
@@ -83,7 +87,7 @@ test('a key of digits is a key', async () => {
 test('an open lookup follows a crash, first by gossip and then by the ring', async () => {
   await using cluster = await singleBinaries(3, 3);
   const { page, go } = await serve(cluster.app);
-  await go('ring?key=a');
+  await go(`ring?key=${encodeURIComponent('{__name__="cpu", service_name="shop"}')}`);
   await page.getByText('All 3 replicas are healthy').waitFor();
   for (const id of ['pyroscope-1', 'pyroscope-2']) cluster.crash(id);
   await cluster.runFor(15_000);
@@ -217,7 +221,62 @@ test('one of several dead instances has its own member', async () => {
   await go('members');
   await type(page.getByLabel('Filter by name or address'), `${id} `);
   await choose(page.getByRole('link', { name: id, exact: true }));
-  await page.getByText(new RegExp(`its member ${id}(-[\\da-f]{8})? is dead`)).waitFor();
+  await page.getByText('its member is dead').waitFor();
+  await page
+    .getByText(new RegExp(`^${id}(-[\\da-f]{8})?$`))
+    .last()
+    .waitFor();
   await page.keyboard.type('gs');
   await page.locator('.json').getByText('"ACTIVE"').first().waitFor();
+});
+
+test('a missing server is in every list, has one name, and Forget ends in a healthy ring', async () => {
+  await using cluster = await servers(3);
+  cluster.network.kill(cluster.members[2].ip);
+  await cluster.runtime.runFor(240_000);
+  const { page, go } = await serve(pagesOf(cluster.members[0], cluster));
+  await go('members');
+  await page.getByText('2 of 3 healthy').waitFor();
+  await page.getByRole('row', { name: /^ml-2 Missing/ }).waitFor();
+  await page.getByRole('link', { name: 'Members 1 down' }).waitFor();
+  await page.getByText('Seen from ml-0').waitFor();
+  expect(await page.locator('body').textContent()).not.toContain('vm-');
+  await go('what-if?do=remove&i=ml-2');
+  await page.getByRole('heading', { name: 'ml-2 is missing' }).waitFor();
+  await page.keyboard.press('/');
+  await page.keyboard.type('ml-2');
+  await page.getByRole('option', { name: 'ml-2 Missing' }).waitFor();
+  await page.keyboard.press('Enter');
+  await page.getByText('It has crashed or is cut off').waitFor();
+  await choose(button(page, 'Forget…'));
+  await page.getByText('The ring counts as complete at its present size').waitFor();
+  await choose(button(page, 'Forget'));
+  await page.getByText('ml-2 forgotten here').waitFor();
+  await cluster.runtime.runFor(3000);
+  await page.keyboard.type('go');
+  await page.getByRole('heading', { name: 'All 2 instances are healthy' }).waitFor();
+  expect(await main(page)).toContain('any one of 2 instances');
+});
+
+test('two instances that went 40 s apart have an age each', async () => {
+  await using cluster = await singleBinaries(4, 3);
+  cluster.crash('pyroscope-1');
+  await cluster.runFor(40_000);
+  cluster.crash('pyroscope-2');
+  await cluster.runFor(15_000);
+  const { page, go } = await serve(cluster.app);
+  await go('');
+  await page.getByRole('heading', { name: /^2 instances are gone for 1\d s to 5\d s/ }).waitFor();
+  await page.getByText(/pyroscope-1 for 5\d s\. pyroscope-2 for 1\d s\./).waitFor();
+});
+
+test('the Store view shows a time in nanoseconds with all its digits', async () => {
+  await using cluster = await servers(1);
+  const timestampUnixNs = 1799429477451780107n;
+  const version = { id: 'a', addr: 'a:1', timestampUnixNs, querierApi: 1n, left: false };
+  const client = cluster.members[0].kv.client(versionsCodec);
+  await cluster.during(client.cas('versions', () => Versions.empty.with(version)));
+  const { page, go } = await serve(pagesOf(cluster.members[0], cluster));
+  await go('store?k=versions');
+  await page.getByText(`${timestampUnixNs}`, { exact: true }).waitFor();
 });

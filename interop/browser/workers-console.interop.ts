@@ -1,4 +1,6 @@
 import { randomBytes } from 'node:crypto';
+import { writeFileSync } from 'node:fs';
+import { join as joinPath } from 'node:path';
 import { joinCluster } from '@ml/cluster';
 import { joinKv } from '@ml/kv/node';
 import { joinRing } from '@ml/ring';
@@ -8,6 +10,7 @@ import { beforeAll, expect, onTestFinished, test } from 'vitest';
 import { Browser } from '../harness/browser.ts';
 import { BUILD_LIMIT_MS, serverMain } from '../harness/build.ts';
 import { ManagedProcess } from '../harness/managed-process.ts';
+import { scratchFolder } from '../harness/scratch.ts';
 import { choose, type } from './keyboard.ts';
 
 const SOON = { timeout: 60_000 };
@@ -163,7 +166,7 @@ async function whatIfRemoved(placement: object) {
   await page.getByRole('heading', { name: '6 tasks on 3 workers', exact: true }).waitFor(SOON);
   await expect.poll(() => owned().flat().length).toBe(6);
   await page.goto(`${url}what-if?do=remove&i=a`);
-  const answer = page.locator('.answer').filter({ hasText: 'to other workers' });
+  const answer = page.locator('.answer').filter({ hasText: /to other workers|No task moves/ });
   return { said: await answer.textContent(SOON), owned, remove: () => rings[0].leave() };
 }
 
@@ -179,4 +182,35 @@ test('what if also counts the tasks that move between the remaining workers', as
   await expect.poll(() => owned().map(({ length }) => length)).toEqual([0, 3, 3]);
   const moved = owned().flatMap((keys, at) => keys.filter((key) => !before[at].includes(key)));
   expect(said).toContain(`${moved.length} of 6 tasks move`);
+});
+
+test('before it has its token, the console gives no verdict on tasks and no forecast', async () => {
+  const options = { host: '127.0.0.1', port: 0, secret, log: false };
+  await using a = await joinKv({ ...options, name: 'a' });
+  const seed = `127.0.0.1:${a.memberlist.self.address.port}`;
+  await using ring = await joinRing({ kv: a, name: 'crawlers' });
+  ring.runPerKey(['docs'], () => Promise.reject(new Error('down')), { onError: () => undefined });
+  const file = joinPath(scratchFolder(), 'token');
+  writeFileSync(file, 'the-token');
+  const flags = [`-server.admin-token-file=${file}`, '-server.http-listen-port=0'];
+  await using server = await ManagedProcess.start({
+    name: 'console',
+    command: process.execPath,
+    args: [await serverMain(), 'console', seed, ...flags],
+    env: { ML_CLUSTER_SECRET: secret },
+  });
+  const [url] = /http:\S+\/ui\//.exec(await server.line(/serving the console/));
+  await using browser = await Browser.start();
+  const { page } = await browser.open();
+  await page.goto(url);
+  await page.getByRole('heading', { name: 'The tasks were not checked' }).waitFor(SOON);
+  expect(await page.locator('.pill').allTextContents()).toEqual(['Unsure']);
+  expect(await page.locator('main .grid > *').first().textContent()).toContain('Show tasks');
+  await page.keyboard.type('gw');
+  await page.getByRole('link', { name: 'Remove one' }).waitFor();
+  expect(await page.locator('.answer').count()).toBe(0);
+  await type(page.getByLabel('its token'), 'the-token\n');
+  await page.getByRole('heading', { name: /of 1 task moves/ }).waitFor();
+  await page.getByRole('link', { name: 'Overview' }).click();
+  await page.getByRole('heading', { name: '1 task on 1 worker, 1 failing' }).waitFor();
 });

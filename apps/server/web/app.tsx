@@ -1,10 +1,12 @@
 import type { JSX } from 'preact';
 import { useEffect, useMemo } from 'preact/hooks';
 import { clock } from '../src/contract/format.ts';
+import { nodeName } from '../src/verdicts/ring-words.ts';
 import { address } from './address.ts';
 import { live } from './data/live.ts';
 import { tasks } from './data/tasks.ts';
 import { toneOf } from './model/condition.ts';
+import { listedIn } from './model/missing.ts';
 import { iconTone } from './model/tones.ts';
 import { verdictOf } from './model/verdict.ts';
 import { ForgetQuestion } from './parts/forget-button.tsx';
@@ -41,7 +43,7 @@ export function App(): JSX.Element {
         {problem === undefined && shown === undefined && <p class="waiting">Asking the node …</p>}
         {problem === undefined && shown !== undefined && <Page snapshot={shown} />}
       </main>
-      {now !== undefined && <Footer self={now.cluster.self} />}
+      {now !== undefined && <Footer self={nodeName(now.cluster)} />}
       <ForgetQuestion />
       <Tooltip />
       <StatusLine />
@@ -67,9 +69,9 @@ function Footer({ self }: { readonly self: string }): JSX.Element {
 /** The title and the icon of the tab show the state too. */
 function useTitle(title: string): void {
   const now = live.snapshot.value;
-  const instances = now?.instances.map(toneOf) ?? [];
+  const instances = now === undefined ? [] : listedIn(now).map(toneOf);
   const down = instances.filter((one) => one === 'bad').length;
-  const ring = now === undefined ? 'move' : verdictOf(now.cluster).tone;
+  const ring = now === undefined ? 'move' : verdictOf(now.cluster, tasks.isUnread.value).tone;
   const tone = iconTone({ ring, instances, tasks: tasks.view.value, isHidden: document.hidden });
   useEffect(() => {
     document.title = `${down > 0 ? `${down} down, ` : ''}${title} · ml-server`;

@@ -1,4 +1,5 @@
 import { type Signal, signal } from '@preact/signals';
+import { parseKeepingDigits } from '../../src/contract/exact-json.ts';
 import { READ_ONLY_TITLE } from '../../src/contract/read-only.ts';
 import type { Problem } from '../../src/contract/schema/common.ts';
 import { decodeTokens, type TokenTable } from '../../src/verdicts/plan/token-table.ts';
@@ -51,7 +52,7 @@ export function needsToken(problem: Problem | undefined): boolean {
 
 /** Reads JSON from the API. */
 export async function read<T>(path: string, query: Query = {}, signal?: AbortSignal): Promise<T> {
-  return await (await get(urlOf(path, query), signal)).json();
+  return parseKeepingDigits(await (await get(urlOf(path, query), signal)).text());
 }
 
 /** Reads the tokens of a ring. */

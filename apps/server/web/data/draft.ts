@@ -8,6 +8,8 @@ export interface Draft {
   readonly text: string;
   /** The value that the typing began from. */
   readonly base: Json;
+  /** The JSON of the last save that got no answer. The node may have made it. */
+  readonly unanswered?: Json;
 }
 
 /** It lives outside the editor, which goes away whenever the node refuses a request. */
@@ -23,7 +25,7 @@ export function discardDraft(): boolean {
 /** Asks before a link, the back button or a reload takes the draft away. */
 export function guardDraft(): void {
   const editorOf = ({ path, choices }: Address): string =>
-    JSON.stringify([path[0], choices.get('k')]);
+    JSON.stringify([path[0], choices.get('k'), choices.get('kind')]);
   askBeforeLeaving((next) => editorOf(next) === editorOf(address.peek()) || discardDraft());
   addEventListener('beforeunload', (event) => {
     if (isUnsaved()) event.preventDefault();

@@ -2,7 +2,7 @@ import { computed, effect, type ReadonlySignal, signal } from '@preact/signals';
 import type { Problem } from '../../src/contract/schema/common.ts';
 import type { TasksView } from '../../src/contract/schema/tasks.ts';
 import { address, chosenRing, goTo, linkTo } from '../address.ts';
-import { adminToken, problemIn, read } from './api.ts';
+import { adminToken, needsToken, problemIn, read } from './api.ts';
 import { live } from './live.ts';
 
 export const TASKS_PER_PAGE = 50;
@@ -16,10 +16,10 @@ interface Answer {
 }
 
 const answer = signal<Answer | undefined>(undefined);
-/** The ring to ask about. A Grafana product has no tasks. */
+/** The ring to ask about. Only programs have tasks. */
 const ring = computed(() => {
   const cluster = live.isChosen.value ? live.snapshot.value?.cluster : undefined;
-  return cluster?.product?.name === undefined ? cluster?.ring.name : undefined;
+  return cluster?.mayHaveTasks ? cluster.ring.name : undefined;
 });
 const current = computed(() => (answer.value?.ring === ring.value ? answer.value : undefined));
 
@@ -28,12 +28,17 @@ export const tasks: {
   /** `undefined` for a ring without tasks. */
   readonly view: ReadonlySignal<TasksView | undefined>;
   readonly problem: ReadonlySignal<Problem | undefined>;
+  /** The ring may have tasks, but the node has not shown them. No page then calls the workers healthy. */
+  readonly isUnread: ReadonlySignal<boolean>;
   readonly isLoading: ReadonlySignal<boolean>;
   readonly search: ReadonlySignal<string>;
   readonly offset: ReadonlySignal<number>;
 } = {
   view: computed(() => (current.value?.view?.hasTasks ? current.value.view : undefined)),
   problem: computed(() => current.value?.problem),
+  isUnread: computed(
+    () => current.value?.problem !== undefined && current.value.view === undefined,
+  ),
   isLoading: computed(() => ring.value !== undefined && current.value === undefined),
   search: computed(() => address.value.choices.get('task') ?? ''),
   offset: computed(() => Number(/^\d{1,9}$/.exec(address.value.choices.get('skip') ?? '') ?? 0)),
@@ -60,7 +65,9 @@ export function followTasks(): void {
         if (offset > 0 && offset >= view.matches) showLastPage(view.matches);
       } catch (error) {
         if (stop.signal.aborted) return;
-        answer.value = { ring: name, view: current.peek()?.view, problem: problemIn(error) };
+        const problem = problemIn(error);
+        const view = needsToken(problem) ? undefined : current.peek()?.view;
+        answer.value = { ring: name, view, problem };
       }
       setTimeout(() => void load(), REFRESH_MS);
     };

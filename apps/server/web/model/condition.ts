@@ -1,7 +1,7 @@
-import type { InstanceView } from '../../src/contract/schema/instances.ts';
+import type { Listed } from './missing.ts';
 
-/** The health of an instance, combining ring and gossip. */
-export type Condition = 'active' | 'suspected' | 'moving' | 'silent' | 'gone';
+/** The health of an instance, combining ring and gossip. The last two are those of missing instances. */
+export type Condition = 'active' | 'suspected' | 'moving' | 'silent' | 'gone' | 'crashed' | 'left';
 
 /** How much a condition matters: `bad` needs attention, `warn` may, `move` is on its way, `ok` is quiet. */
 export type Tone = 'ok' | 'move' | 'warn' | 'bad';
@@ -12,12 +12,15 @@ const TONES: Readonly<Record<Condition, Tone>> = {
   suspected: 'warn',
   silent: 'bad',
   gone: 'bad',
+  crashed: 'bad',
+  left: 'warn',
 };
 
 /** What is needed to determine the condition of an instance. */
-export type Conditioned = Pick<InstanceView, 'ring' | 'gossip' | 'evidence' | 'crashed'>;
+export type Conditioned = Pick<Listed, 'ring' | 'gossip' | 'evidence' | 'crashed' | 'missing'>;
 
-export function conditionOf({ ring, gossip, evidence, crashed }: Conditioned): Condition {
+export function conditionOf({ ring, gossip, evidence, crashed, missing }: Conditioned): Condition {
+  if (missing !== undefined) return missing;
   // Gossip notices a dead process long before its last heartbeat is too old.
   if (crashed || gossip?.state === 'dead' || gossip?.state === 'left') return 'gone';
   if (!ring.healthy || evidence === 'overdue') return 'silent';
@@ -50,6 +53,9 @@ export function conditionWord(instance: Conditioned): string {
       return 'No heartbeat';
     case 'gone':
       return 'Gone';
+    case 'crashed':
+    case 'left':
+      return 'Missing';
     default:
       return condition satisfies never;
   }

@@ -62,6 +62,8 @@ export function sinceOf(
     case 'suspected':
       return gossip?.since ?? ring.heartbeat;
     case 'silent':
+    case 'crashed':
+    case 'left':
       return ring.heartbeat;
     case 'moving':
       return entries.find((entry) => entry.id === id && entry.state === 'moving')?.t ?? 0;

@@ -8,6 +8,7 @@ import {
   IF_LOST,
   keyUse,
   lostWords,
+  nodeName,
   podWords,
   productFails,
   queryFailure,
@@ -25,13 +26,14 @@ export interface Verdict {
   readonly headline: string;
   /** What else is to say; may be empty. */
   readonly detail: string;
-  /** The storage that requests need, and that a green verdict does not cover. */
+  /** What requests or workers need, and the verdict does not cover. */
   readonly unchecked?: string;
 }
 
 type Judged = Pick<
   ClusterView,
   | 'self'
+  | 'instance'
   | 'ring'
   | 'total'
   | 'healthy'
@@ -49,7 +51,15 @@ type Judged = Pick<
 >;
 
 /** The answer to "does anything fail?". It speaks of keys: instances that are down may or may not matter. */
-export function verdictOf(cluster: Judged): Verdict {
+export function verdictOf(cluster: Judged, hasUnreadTasks = false): Verdict {
+  const verdict = requestsVerdict(cluster);
+  if (!hasUnreadTasks || verdict.tone === 'bad') return verdict;
+  const detail = `In the ring: ${verdict.headline}.`;
+  if (verdict.tone !== 'ok') return { ...verdict, unchecked: 'tasks' };
+  return { tone: 'move', word: 'Unsure', headline: 'The tasks were not checked', detail };
+}
+
+function requestsVerdict(cluster: Judged): Verdict {
   const { total, healthy, assumed, issues, product } = cluster;
   // An observer that saw the pods stop is alone because they fail.
   const isFailing =
@@ -138,7 +148,8 @@ function productVerdict(product: ProductView): Verdict {
 }
 
 function judge(cluster: Judged): Verdict {
-  const { self, ring, total, healthy, keys, issues } = cluster;
+  const { ring, total, healthy, keys, issues } = cluster;
+  const self = nodeName(cluster);
   const [lost, enough, all] = keys;
   const suspected = issues.filter(isSuspicion).flatMap(({ ids }) => ids);
   const missing = issues.filter(({ kind }) => kind === 'missing').flatMap(({ ids }) => ids);
@@ -264,7 +275,10 @@ function ringTrouble(cluster: Judged): Verdict | undefined {
     tone: 'bad',
     word: 'Misconfigured',
     headline,
-    detail: 'Keys have fewer copies than the ring shows.',
+    detail:
+      cluster.ring.strategy === 'list'
+        ? 'The requests for all of them reach one process.'
+        : 'Keys have fewer copies than the ring shows.',
   };
 }
 

@@ -49,7 +49,10 @@ export function forecastWords(
     return { headline: 'No worker would be left', detail: 'Every task would stop.', isBad: true };
   const isAddition = change.type === 'add' || change.type === 'zone';
   const hedge = isExact ? '' : isAddition ? 'About ' : 'At least ';
-  const moves = `${hedge}${moved} of ${count(tasks, 'task')} ${moved === 1 ? 'moves' : 'move'}${isAddition ? '' : ' to other workers'}`;
+  const moves =
+    isExact && moved === 0
+      ? 'No task moves'
+      : `${hedge}${moved} of ${count(tasks, 'task')} ${moved === 1 ? 'moves' : 'move'}${isAddition ? '' : ' to other workers'}`;
   if (unserved > 0) {
     const headline = `${hedge}${count(unserved, 'key')} would not run`;
     return {
@@ -61,7 +64,7 @@ export function forecastWords(
   const detail = isExact
     ? 'Every key keeps a worker.'
     : isAddition
-      ? 'The exact number depends on the ids of the new workers.'
+      ? 'That is an average: the exact number depends on the ids and tokens of the new workers.'
       : 'More may move or stop: the console cannot reproduce where the tasks run now. A worker may be silent, be of an older release, or have other options.';
   return { headline: moves, detail, isBad: false };
 }

@@ -55,6 +55,6 @@ export function ForgetQuestion(): JSX.Element | null {
   return instances.length > 0 ? (
     <ForgetDialog snapshot={snapshot} instances={instances} onClose={close} />
   ) : (
-    <ForgetMissingDialog ring={snapshot.cluster.ring.name} ids={ids} onClose={close} />
+    <ForgetMissingDialog cluster={snapshot.cluster} ids={ids} onClose={close} />
   );
 }

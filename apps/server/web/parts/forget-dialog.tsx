@@ -1,6 +1,7 @@
 import type { JSX } from 'preact';
 import { useMemo, useState } from 'preact/hooks';
 import { count } from '../../src/contract/format.ts';
+import type { ClusterView } from '../../src/contract/schema/cluster.ts';
 import type { ForgetRequest, InstanceView } from '../../src/contract/schema/instances.ts';
 import { change, urlOf } from '../data/api.ts';
 import { drawnRing } from '../data/ring-plan.ts';
@@ -83,10 +84,15 @@ export function ForgetDialog({
 
 /** Asks before the nodes stop waiting for instances that are no longer in the ring. */
 export function ForgetMissingDialog({
-  ring,
+  cluster,
   ids,
   onClose,
-}: Pick<ForgetRequest, 'ring' | 'ids'> & { readonly onClose: () => void }): JSX.Element {
+}: {
+  readonly cluster: ClusterView;
+  readonly ids: readonly string[];
+  readonly onClose: () => void;
+}): JSX.Element {
+  const { name: ring, rf, needed } = cluster.ring;
   const send = async (token: string): Promise<void> => {
     await change(
       { method: 'POST', url: urlOf('forget'), body: JSON.stringify({ ring, ids }) },
@@ -97,8 +103,11 @@ export function ForgetMissingDialog({
   return (
     <ConfirmDialog title={`Forget ${rangeOf(ids)}?`} action="Forget" send={send} onClose={onClose}>
       <p class="small mute">
-        No keys move. The ring counts as complete at its present size, and the restart gate stops
-        waiting. A forgotten instance can register again.
+        No keys move, and the restart gate stops waiting.{' '}
+        {cluster.total < rf && needed > 1
+          ? `The ring stays too small for its ${rf} replicas.`
+          : 'The ring counts as complete at its present size.'}{' '}
+        A forgotten instance can register again.
       </p>
     </ConfirmDialog>
   );

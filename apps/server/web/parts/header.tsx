@@ -3,6 +3,7 @@ import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { address, goTo, linkTo } from '../address.ts';
 import { live } from '../data/live.ts';
 import { toneOf } from '../model/condition.ts';
+import { listedIn } from '../model/missing.ts';
 import type { View } from '../views/view.ts';
 import { Icon } from './icon.tsx';
 import { Palette } from './palette.tsx';
@@ -21,7 +22,7 @@ export function Header({ views }: { readonly views: readonly Place[] }): JSX.Ele
   useShortcuts(views, () => find(true));
   const now = live.snapshot.value;
   const [place = ''] = address.value.path;
-  const down = now?.instances.filter((instance) => toneOf(instance) === 'bad').length ?? 0;
+  const down = now === undefined ? 0 : listedIn(now).filter((one) => toneOf(one) === 'bad').length;
   return (
     <header>
       <div class="bar">

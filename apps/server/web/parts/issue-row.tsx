@@ -1,6 +1,6 @@
-import type { ComponentChildren, JSX } from 'preact';
+import { type ComponentChildren, Fragment, type JSX } from 'preact';
 import { useEffect } from 'preact/hooks';
-import { issueAdvice, issueCause, issueTitle } from '../../src/contract/issue-words.ts';
+import { issueAdvice, issueCause, issueTitle, onsetsOf } from '../../src/contract/issue-words.ts';
 import type { Issue } from '../../src/contract/schema/cluster.ts';
 import { instanceLink, linkTo } from '../address.ts';
 import { live } from '../data/live.ts';
@@ -11,6 +11,11 @@ import { ActionBox } from './action-box.tsx';
 import { Ago } from './ago.tsx';
 import { ForgetButton } from './forget-button.tsx';
 import { Icon } from './icon.tsx';
+
+/** Ages that differ by less are shown as one. */
+const SAME_AGE_MS = 5000;
+/** The instances that a row lists with their ages. Members has those of any number. */
+const MAX_WITH_AGES = 8;
 
 /** Something that needs attention: what, since when, and who reported it. */
 export function IssueRow({
@@ -35,14 +40,17 @@ export function IssueRow({
   const network =
     issue.kind === 'drift' ? undefined : ownNetwork(ids, live.snapshot.value?.instances ?? []);
   const action = live.snapshot.value && ofRingAlone(live.snapshot.value).action;
-  const href = ids.length === 1 ? instanceLink(first) : linkTo('members', { f: 'bad' });
+  const href = ids.length === 1 ? instanceLink(first) : linkTo('members');
+  const onsets = onsetsOf(issue);
+  const latest = Math.max(issue.since, ...onsets.map(({ since }) => since));
+  const isSpread = latest - issue.since >= SAME_AGE_MS;
   return (
     <article class="issue" onMouseEnter={() => onPoint?.(ids)} onMouseLeave={() => onPoint?.([])}>
       <Icon name={tone} colour={tone} />
       <div>
         <h3>
           {subject !== '' &&
-            (isHere || issue.kind === 'missing' ? (
+            (isHere ? (
               subject
             ) : (
               <a href={href} class={ids.length === 1 ? 'mono' : undefined}>
@@ -52,15 +60,26 @@ export function IssueRow({
           {predicate}{' '}
           <span>
             {issue.kind === 'unconfirmed' ? 'with a heartbeat age of' : 'for'}{' '}
+            {isSpread && (
+              <>
+                <Ago since={latest} /> to{' '}
+              </>
+            )}
             <Ago since={issue.since} />
           </span>
         </h3>
         <p>
-          {ids.length > 1 && (
-            <>
-              <b class="mono">{rangeOf(ids)}</b>.{' '}
-            </>
-          )}
+          {isSpread && ids.length <= MAX_WITH_AGES
+            ? onsets.map(({ id, since }) => (
+                <Fragment key={id}>
+                  <b class="mono">{id}</b> for <Ago since={since} />.{' '}
+                </Fragment>
+              ))
+            : ids.length > 1 && (
+                <>
+                  <b class="mono">{rangeOf(ids)}</b>.{' '}
+                </>
+              )}
           {issueCause(issue)}
           {network !== undefined && (
             <>

@@ -23,6 +23,7 @@ function Node({
   readonly value: unknown;
   readonly indent: string;
 }): JSX.Element {
+  if (JSON.isRawJSON(value)) return <span data-json="number">{JSON.stringify(value)}</span>;
   if (Array.isArray(value)) return <List items={value} indent={indent} />;
   if (typeof value === 'object' && value !== null) {
     return <Fields fields={Object.entries(value)} indent={indent} />;

@@ -121,7 +121,10 @@ export function KeySearch(props: KeySearchProps): JSX.Element {
             )}
           </div>
           <p class="small mute hint">
-            Type a key as your clients send it, or a token as 0x and eight hex digits.
+            {seriesForm === undefined
+              ? 'Type a key as your clients send it'
+              : 'Paste a series with all the labels that a query shows for it'}
+            , or a token as 0x and eight hex digits.
             {snapshot.cluster.partitions === undefined && ' Or click anywhere on the ring.'}
           </p>
         </>

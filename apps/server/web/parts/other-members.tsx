@@ -5,6 +5,7 @@ import { read } from '../data/api.ts';
 import type { Snapshot } from '../data/snapshot.ts';
 import { useAnswer } from '../data/use-answer.ts';
 import type { Tone } from '../model/condition.ts';
+import { listedIn } from '../model/missing.ts';
 import { POD_TONES, podsOf, podWord } from '../model/paths.ts';
 import { Empty } from './empty.tsx';
 import { Icon } from './icon.tsx';
@@ -24,7 +25,7 @@ interface Row {
 
 /** The processes that are no instances of the ring shown: other gossip members, and pods that do not gossip. */
 export function OtherMembers({
-  snapshot: { cluster, instances },
+  snapshot,
   filter,
 }: {
   readonly snapshot: Snapshot;
@@ -33,16 +34,17 @@ export function OtherMembers({
   const { answer: members, problem } = useAnswer('members', REFRESH_MS, (signal) =>
     read<readonly MemberView[]>('members', {}, signal),
   );
-  const inRing = new Set(instances.map(({ gossip }) => gossip?.name));
+  const { cluster } = snapshot;
+  const listed = new Set(listedIn(snapshot).flatMap(({ id, gossip }) => [id, gossip?.name]));
   const gossiping = (members ?? [])
-    .filter(({ name }) => !inRing.has(name))
+    .filter(({ name, instance = name }) => !listed.has(name) && !listed.has(instance))
     .filter(
       ({ state, since = 0 }) =>
         state === 'alive' || state === 'suspect' || cluster.now - since < GONE_MS,
     )
     .map(
-      ({ name, state, addr }): Row => ({
-        name: name === cluster.self ? `${name} (this node)` : name,
+      ({ name, instance = name, state, addr }): Row => ({
+        name: name === cluster.self ? `${instance} (this node)` : instance,
         tone: TONES[state],
         state,
         addr,
@@ -117,8 +119,8 @@ function Rows({
         <tbody>
           {rows
             .toSorted((a, b) => compareNames(a.name, b.name))
-            .map(({ name, tone, state, addr }) => (
-              <tr key={name}>
+            .map(({ name, tone, state, addr }, at) => (
+              <tr key={at}>
                 <td class="mono name">{name}</td>
                 <td>
                   <span class="state" data-tone={tone}>

@@ -1,5 +1,6 @@
 import type { JSX, TargetedKeyboardEvent } from 'preact';
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
+import type { ClusterView } from '../../src/contract/schema/cluster.ts';
 import type { InstanceView } from '../../src/contract/schema/instances.ts';
 import { goTo, linkTo } from '../address.ts';
 import { read } from '../data/api.ts';
@@ -7,6 +8,7 @@ import { live } from '../data/live.ts';
 import { tasks } from '../data/tasks.ts';
 import { useAnswer } from '../data/use-answer.ts';
 import { conditionWord, toneOf } from '../model/condition.ts';
+import { listedIn } from '../model/missing.ts';
 import { Icon, type IconName } from './icon.tsx';
 
 interface Choice {
@@ -40,7 +42,7 @@ export function Palette({
     REFRESH_MS,
     readOtherRings,
   );
-  const all = [...(live.snapshot.value?.instances ?? []), ...others];
+  const all = [...(live.snapshot.value ? listedIn(live.snapshot.value) : []), ...others];
   const choices = choicesFor(text.trim(), views, all);
   const chosen = Math.min(index, choices.length - 1);
   const open = (choice: Choice | undefined): void => {
@@ -111,8 +113,11 @@ async function readOtherRings(signal: AbortSignal): Promise<readonly Found[]> {
   const lists = rings
     .filter(({ name }) => name !== ring?.name)
     .map(async ({ name }) => {
-      const instances = await read<readonly InstanceView[]>('instances', { ring: name }, signal);
-      return instances.map((one) => ({ ...one, from: name }));
+      const [cluster, instances] = await Promise.all([
+        read<ClusterView>('cluster', { ring: name }, signal),
+        read<readonly InstanceView[]>('instances', { ring: name }, signal),
+      ]);
+      return listedIn({ cluster, instances }).map((one) => ({ ...one, from: name }));
     });
   return (await Promise.all(lists)).flat();
 }

@@ -12,6 +12,7 @@ export interface ChangeForm {
   readonly isSending: boolean;
   /** The field for the token once the node has asked for it, and the reason of a refusal. */
   readonly feedback: JSX.Element;
+  readonly clearRefusal: () => void;
 }
 
 /** @param subject what the form is about. A refusal is dropped when that changes. */
@@ -68,5 +69,5 @@ export function useChange(subject?: string): ChangeForm {
       )}
     </>
   );
-  return { submit, isSending, feedback };
+  return { submit, isSending, feedback, clearRefusal: () => refuse('') };
 }

@@ -1,7 +1,7 @@
 import type { JSX } from 'preact';
 import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { address, goTo, linkTo } from '../address.ts';
-import { problemIn } from '../data/api.ts';
+import { isNoAnswer, problemIn } from '../data/api.ts';
 import { type Draft, discardDraft, draft, indented } from '../data/draft.ts';
 import { type Json, readValue, writeValue } from '../data/values.ts';
 import { CHANGES_AT, LACKS_VALUES_FILE } from '../root.ts';
@@ -11,6 +11,9 @@ import { announce } from './status-line.tsx';
 import { useChange } from './use-change.tsx';
 
 export const KEY_FIELD = 'value-key';
+
+/** Stands for the JSON of a deleted value. */
+const DELETED = '';
 
 interface ValueEditorProps {
   /** The key; `undefined` for a new value. */
@@ -32,7 +35,7 @@ export function ValueEditor({ name, texts }: ValueEditorProps): JSX.Element {
   const [stored, reread] = useStored(key, texts.get(key));
   const shown: Draft = draft.value ?? { key, text: indented(stored), base: stored };
   const [question, ask] = useState<Question>();
-  const { submit, isSending, feedback } = useChange(name);
+  const { submit, isSending, feedback, clearRefusal } = useChange(name);
   const form = useRef<HTMLFormElement>(null);
   useLayoutEffect(() => {
     ask(undefined);
@@ -42,7 +45,19 @@ export function ValueEditor({ name, texts }: ValueEditorProps): JSX.Element {
     form.current?.scrollIntoView({ block: 'nearest' });
   }, [name]);
   const isReadOnly = CHANGES_AT !== undefined || LACKS_VALUES_FILE;
-  const hasConflict = shown.base !== stored && !isSending;
+  const hasArrived = shown.unanswered !== undefined && isSame(shown.unanswered, stored ?? DELETED);
+  const hasConflict = shown.base !== stored && !hasArrived && !isSending;
+  useLayoutEffect(() => {
+    if (!hasArrived) return;
+    announce(`The change of ${key} was made after all`);
+    ask(undefined);
+    clearRefusal();
+    // The user may have typed on.
+    const isDone =
+      stored === undefined ? shown.text === indented(shown.base) : isSame(shown.text, stored);
+    draft.value = isDone ? undefined : { key, text: shown.text, base: stored };
+    if (isDone && name === undefined) goTo(linkTo('values', { k: key }));
+  }, [hasArrived]);
   const edit = (change: Partial<Draft>): void => {
     draft.value = { ...shown, ...change };
   };
@@ -52,7 +67,10 @@ export function ValueEditor({ name, texts }: ValueEditorProps): JSX.Element {
     try {
       await writeValue({ key, json, replaces }, token);
     } catch (error) {
-      if (problemIn(error).status !== 412) throw error;
+      const problem = problemIn(error);
+      if (isNoAnswer(problem) && draft.peek() === sent)
+        draft.value = { ...shown, unanswered: json ?? DELETED };
+      if (problem.status !== 412) throw error;
       if (json !== undefined) draft.value ??= shown;
       await reread();
       ask(undefined);
@@ -205,6 +223,15 @@ function Conflict({
       )}
     </div>
   );
+}
+
+/** Whether two texts are the same JSON, however they write their numbers and white space. */
+function isSame(a: string, b: string): boolean {
+  try {
+    return a === b || indented(a) === indented(b);
+  } catch (_notJson) {
+    return false;
+  }
 }
 
 /**

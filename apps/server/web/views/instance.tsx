@@ -1,7 +1,7 @@
 import type { JSX } from 'preact';
 import { useMemo, useState } from 'preact/hooks';
 import { percent } from '../../src/contract/format.ts';
-import type { InstanceDetails, InstanceView } from '../../src/contract/schema/instances.ts';
+import type { InstanceDetails } from '../../src/contract/schema/instances.ts';
 import { isMemberOf } from '../../src/member/member-name.ts';
 import { keyUse } from '../../src/verdicts/ring-words.ts';
 import { address, chosenRing, goTo, instanceLink, linkTo } from '../address.ts';
@@ -17,6 +17,7 @@ import { useWidth } from '../drawings/use-width.ts';
 import { conditionWord, toneOf } from '../model/condition.ts';
 import { linesOf } from '../model/journal.ts';
 import { excessWords, loadsOf } from '../model/load.ts';
+import { type Listed, listedIn } from '../model/missing.ts';
 import { Ago } from '../parts/ago.tsx';
 import { EventList } from '../parts/event-row.tsx';
 import { ForgetButton } from '../parts/forget-button.tsx';
@@ -31,8 +32,9 @@ const REFRESH_MS = 5000;
 /** One instance: what gossip and what the ring say of it, its heartbeats, and what happened to it. */
 export function InstancePage({ snapshot }: ViewProps): JSX.Element {
   const [, id = ''] = address.value.path;
-  const instance = snapshot.instances.find((one) => one.id === id);
+  const instance = listedIn(snapshot).find((one) => one.id === id);
   if (instance === undefined) return <Unknown id={id} />;
+  if (instance.missing !== undefined) return <Missing instance={instance} snapshot={snapshot} />;
   return <Instance key={id} instance={instance} snapshot={snapshot} />;
 }
 
@@ -67,7 +69,28 @@ function Instance({ instance, snapshot }: InstanceProps & ViewProps): JSX.Elemen
 }
 
 interface InstanceProps {
-  readonly instance: InstanceView;
+  readonly instance: Listed;
+}
+
+function Missing({ instance, snapshot }: InstanceProps & ViewProps): JSX.Element {
+  const { id, ring } = instance;
+  const group = snapshot.cluster.issues.find(
+    ({ kind, ids }) => kind === 'missing' && ids.includes(id),
+  );
+  return (
+    <section class="grid">
+      <Title instance={instance} />
+      {group !== undefined && (
+        <div class="card">
+          <IssueRow
+            issue={{ ...group, ids: [id], since: ring.heartbeat, sinceEach: undefined }}
+            isHere
+          />
+        </div>
+      )}
+      <HistoryCard instance={instance} />
+    </section>
+  );
 }
 
 function Unknown({ id }: { readonly id: string }): JSX.Element {
@@ -98,9 +121,11 @@ function Title({ instance }: InstanceProps): JSX.Element {
         </div>
       </div>
       <div class="row">
-        <a class="button" href={linkTo('what-if', { do: 'remove', i: id })}>
-          What if it goes?
-        </a>
+        {instance.missing === undefined && (
+          <a class="button" href={linkTo('what-if', { do: 'remove', i: id })}>
+            What if it goes?
+          </a>
+        )}
         <ForgetButton ids={[id]} />
       </div>
     </div>

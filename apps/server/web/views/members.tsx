@@ -8,6 +8,7 @@ import { heartbeatOf, live } from '../data/live.ts';
 import { conditionWord, toneOf } from '../model/condition.ts';
 import { type Load, loadsOf } from '../model/load.ts';
 import { type Column, isColumn, sinceOf, sortMembers } from '../model/member-order.ts';
+import { listedIn } from '../model/missing.ts';
 import { Empty } from '../parts/empty.tsx';
 import { Icon } from '../parts/icon.tsx';
 import { ComponentPods, OtherMembers } from '../parts/other-members.tsx';
@@ -33,9 +34,10 @@ const COLUMNS: readonly {
   { column: 'addr', text: 'Address', css: 'wide-only' },
 ];
 
-/** All instances: a tile each, then a table. */
+/** All instances, the missing ones too: a tile each, then a table. */
 export function MembersPage({ snapshot }: ViewProps): JSX.Element {
-  const { instances, cluster } = snapshot;
+  const { cluster } = snapshot;
+  const instances = useMemo(() => listedIn(snapshot), [snapshot]);
   const { choices } = address.value;
   const wanted = choices.get('f') ?? 'all';
   const text = (choices.get('q') ?? '').trim().toLowerCase();
@@ -47,8 +49,9 @@ export function MembersPage({ snapshot }: ViewProps): JSX.Element {
       (one.id.toLowerCase().includes(text) || one.addr.includes(text)),
   );
   const loads = useMemo(
-    () => new Map(loadsOf(instances, cluster.ring.zoneAware).map((load) => [load.id, load])),
-    [instances, cluster],
+    () =>
+      new Map(loadsOf(snapshot.instances, cluster.ring.zoneAware).map((load) => [load.id, load])),
+    [snapshot],
   );
   const component = choices.get('component');
   if (component !== null) return <ComponentPods snapshot={snapshot} name={component} />;
@@ -71,7 +74,11 @@ export function MembersPage({ snapshot }: ViewProps): JSX.Element {
         ))}
       </div>
       <div class="card">
-        <Filters snapshot={snapshot} wanted={wanted} zones={names.length > 1 ? zones : new Map()} />
+        <Filters
+          instances={instances}
+          wanted={wanted}
+          zones={names.length > 1 ? zones : new Map()}
+        />
         <MemberTable
           instances={shown}
           loads={cluster.ring.strategy === 'list' ? undefined : loads}
@@ -141,10 +148,11 @@ function fillOf(instance: InstanceView, zone: number): string {
 }
 
 function Filters({
-  snapshot: { instances },
+  instances,
   wanted,
   zones,
-}: ViewProps & {
+}: {
+  readonly instances: readonly InstanceView[];
   readonly wanted: string;
   readonly zones: ReadonlyMap<string, readonly InstanceView[]>;
 }): JSX.Element {

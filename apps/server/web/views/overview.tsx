@@ -11,6 +11,7 @@ import {
   ifDownWords,
   isOnAndOff,
   named,
+  nodeName,
   podWords,
   productFails,
   replayCaveat,
@@ -20,6 +21,7 @@ import { chosenRing, goTo, instanceLink, linkTo } from '../address.ts';
 import { read } from '../data/api.ts';
 import { live } from '../data/live.ts';
 import { liveRing, tonesOf, wordsOf } from '../data/ring-plan.ts';
+import { tasks } from '../data/tasks.ts';
 import { useAnswer } from '../data/use-answer.ts';
 import { LoadPlot } from '../drawings/load-plot.tsx';
 import { Ring } from '../drawings/ring.tsx';
@@ -145,7 +147,7 @@ function Answer({
   readonly showsRing: boolean;
   readonly onPoint: (ids: readonly string[]) => void;
 }): JSX.Element {
-  const ofRing = verdictOf(cluster);
+  const ofRing = verdictOf(cluster, tasks.isUnread.value);
   const verdict =
     showsRing || ofRing.tone !== 'ok'
       ? ofRing
@@ -227,12 +229,13 @@ function OtherRingFindings({ cluster }: { readonly cluster: ClusterView }): JSX.
 }
 
 function Since({
-  cluster: { self, instance, issues, failingSince, product },
+  cluster,
   verdict,
 }: {
   readonly cluster: ClusterView;
   readonly verdict: Verdict;
 }): JSX.Element {
+  const { issues, failingSince, product } = cluster;
   const firstIssue = Math.min(...troublesOf(issues).map((issue) => issue.since));
   const onsetOf = (state: 'fail' | 'unknown'): number =>
     Math.min(
@@ -255,7 +258,7 @@ function Since({
           <Ago since={since} />,{' '}
         </>
       )}
-      as {instance ?? self} sees it
+      as {nodeName(cluster)} sees it
     </span>
   );
 }

@@ -11,8 +11,8 @@ import {
   workerWords,
 } from '../../src/contract/task-words.ts';
 import { goTo, instanceLink, linkTo } from '../address.ts';
-import { needsToken } from '../data/api.ts';
 import { TASKS_PER_PAGE, tasks } from '../data/tasks.ts';
+import { type Listed, listedIn } from '../model/missing.ts';
 import { TASK_TONES } from '../model/tones.ts';
 import { ActionBox } from '../parts/action-box.tsx';
 import { IssueRow } from '../parts/issue-row.tsx';
@@ -25,11 +25,11 @@ import type { ViewProps } from './view.ts';
 export function TasksOrReplicas({ snapshot }: ViewProps): JSX.Element {
   const [view, problem] = [tasks.view.value, tasks.problem.value];
   if (tasks.isLoading.value) return <p class="waiting">Asking the members …</p>;
-  if (problem !== undefined && (view === undefined || needsToken(problem))) {
+  if (tasks.isUnread.value) {
     return (
       <div class="grid">
-        <Overview snapshot={snapshot} />
         <Unanswered what="tasks" problem={problem} />
+        <Overview snapshot={snapshot} />
       </div>
     );
   }
@@ -47,7 +47,7 @@ export function TasksOrReplicas({ snapshot }: ViewProps): JSX.Element {
         </div>
         <h1>{tasksHeadline(view)}</h1>
         {action !== undefined && <ActionBox action={action} />}
-        <Workers workers={view.workers} />
+        <Workers workers={view.workers} missing={listedIn(snapshot).filter((one) => one.missing)} />
         {issues.map((issue) => (
           <IssueRow key={`${issue.kind} ${issue.ids[0]}`} issue={issue} />
         ))}
@@ -57,11 +57,19 @@ export function TasksOrReplicas({ snapshot }: ViewProps): JSX.Element {
   );
 }
 
-function Workers({ workers }: Pick<TasksView, 'workers'>): JSX.Element {
+function Workers({
+  workers,
+  missing,
+}: Pick<TasksView, 'workers'> & { readonly missing: readonly Listed[] }): JSX.Element {
+  const absent = missing.filter(({ id }) => workers.every((worker) => worker.id !== id));
+  const rows = [
+    ...workers.map((worker) => ({ ...worker, words: workerWords(worker) })),
+    ...absent.map(({ id }) => ({ id, states: undefined, words: 'missing: its keys have moved' })),
+  ];
   const most = Math.max(1, ...workers.map(({ states = {} }) => taskCount(states)));
   return (
     <ul class="workers" aria-label="Workers">
-      {workers.map((worker) => (
+      {rows.map((worker) => (
         <li key={worker.id}>
           <a class="mono link breakable" href={instanceLink(worker.id)}>
             {worker.id}
@@ -73,7 +81,7 @@ function Workers({ workers }: Pick<TasksView, 'workers'>): JSX.Element {
                 <i key={state} data-task={state} style={{ width: `${(100 * count) / most}%` }} />
               ))}
           </span>
-          <span class="small mute">{workerWords(worker)}</span>
+          <span class="small mute">{worker.words}</span>
         </li>
       ))}
     </ul>

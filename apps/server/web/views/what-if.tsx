@@ -18,6 +18,7 @@ import { useAnswer } from '../data/use-answer.ts';
 import { Ring } from '../drawings/ring.tsx';
 import { useWidth } from '../drawings/use-width.ts';
 import { moreOrLess } from '../model/load.ts';
+import { type Listed, listedIn } from '../model/missing.ts';
 import { hasVisibleMoves, type Track, tracksOf } from '../model/tracks.ts';
 import { forecastWords, outcomeWords } from '../model/what-if.ts';
 import { CoverageBar } from '../parts/coverage-bar.tsx';
@@ -50,19 +51,19 @@ export function WhatIfPage({ snapshot }: ViewProps): JSX.Element {
     );
   if (tasks.isLoading.value) return <p class="waiting">Asking the members …</p>;
   const change = chosenChange(plan);
-  const obstacle = obstacleTo(change, plan);
-  const problem = tasks.problem.value;
+  const obstacle = obstacleTo(change, plan, listedIn(snapshot));
   return (
     <section class="grid">
       <Choice plan={plan} change={change} />
       {obstacle !== undefined ? (
         <Empty title={obstacle[0]}>{obstacle[1]}</Empty>
+      ) : tasks.isUnread.value ? (
+        <Unanswered what="tasks" problem={tasks.problem.value} />
       ) : tasks.view.value === undefined ? (
         <Answer plan={plan} change={change} snapshot={snapshot} />
       ) : (
         <TasksAnswer plan={plan} change={change} />
       )}
-      {problem !== undefined && <Unanswered what="tasks" problem={problem} />}
     </section>
   );
 }
@@ -82,9 +83,12 @@ function chosenChange(plan: RingPlan): Change {
 function obstacleTo(
   change: Change,
   plan: RingPlan,
+  listed: readonly Listed[],
 ): readonly [title: string, text: string] | undefined {
   const zones = zonesOf(plan);
   if (change.type === 'remove') {
+    if (listed.some(({ id, missing }) => id === change.id && missing))
+      return [`${change.id} is missing`, 'Its keys have moved already. Choose another instance.'];
     if (plan.holders.every(({ id }) => id !== change.id))
       return [
         `${change.id} is not in the ring`,
