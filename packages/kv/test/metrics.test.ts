@@ -19,6 +19,7 @@ const reference = z
 /** Metrics that dskit does not have. */
 const OURS = [
   'ml_kv_store_fill_ratio',
+  'ml_kv_limit_used_ratio',
   'ml_kv_heartbeats_broadcast',
   'ml_kv_rejected_pairs_total',
   'ml_cluster_isolated',

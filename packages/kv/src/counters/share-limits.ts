@@ -23,7 +23,6 @@ export class ShareLimits {
 
   constructor(store: KvStore, resets: CounterResets) {
     this.#resets = resets;
-    for (const key of store.keys('')) this.#count(key);
     store.writes.addPrefix('', { changed: (key) => this.#count(key) });
   }
 
@@ -45,6 +44,7 @@ export class ShareLimits {
     if (before.size === 0 || after.size <= before.size) return;
     if (this.#shareBytes + bytesOfShare(key) <= MAX_SHARE_BYTES) return;
     throw new StoreFullError(
+      'counter_shares',
       `counter ${JSON.stringify(key)} was not changed: the shares of all counters take ${MAX_SHARE_BYTES} bytes. Each crash leaves shares behind; to free them, read a counter's total, delete the counter, and add the total again`,
     );
   }
@@ -53,6 +53,7 @@ export class ShareLimits {
   checkDelete(key: string): void {
     if (this.resetBytes < MAX_RESET_BYTES) return;
     throw new StoreFullError(
+      'counter_deletes',
       `counter ${JSON.stringify(key)} was not deleted: the record of recent deletes of counters takes ${MAX_RESET_BYTES} bytes; try again in six minutes`,
     );
   }
