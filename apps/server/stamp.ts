@@ -1,9 +1,10 @@
 /**
  * Writes the commit of this build to dist/build.json, for `ml-server -version`. ML_BUILD_REVISION and ML_BUILD_BRANCH say
- * it where there is no git checkout, as in a container build.
+ * it where there is no git checkout, as in a container build. Also copies the alert rules and the dashboards into the package.
+ * Both come from outside the package, so they cannot be part of its cached build.
  */
 import { execFileSync } from 'node:child_process';
-import { writeFileSync } from 'node:fs';
+import { cpSync, writeFileSync } from 'node:fs';
 import { env } from 'node:process';
 
 function git(...args: readonly string[]): string | undefined {
@@ -21,3 +22,8 @@ const {
 } = env;
 const file = new URL('dist/build.json', import.meta.url);
 writeFileSync(file, `${JSON.stringify({ revision, branch })}\n`);
+
+for (const directory of ['prometheus', 'grafana']) {
+  const source = new URL(`../../deploy/${directory}`, import.meta.url);
+  cpSync(source, new URL(`dist/${directory}`, import.meta.url), { recursive: true });
+}

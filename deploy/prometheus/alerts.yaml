@@ -1,6 +1,7 @@
 # Alerts for ml-server. Each has its section in docs/guides/runbooks.md: put the address of your copy into runbook_url.
 # They expect one scrape job for each cluster, named ml-server or ml-server-<cluster>. Metrics that start with pyroscope_
 # have the prefix of -metrics.namespace. interop/processes/alerts.interop.ts tests the rules with promtool.
+# For programs that use only the packages, load workers.yaml.
 groups:
   - name: ml-server
     rules:
@@ -205,19 +206,21 @@ groups:
           runbook_url: docs/guides/runbooks.md#mlnameconflict
 
       - alert: MlStoreHalfFull
-        expr: ml_kv_store_fill_ratio >= 0.5
+        # Members of older releases have only the fill ratio.
+        expr: ml_kv_limit_used_ratio >= 0.5 or on (job, instance) ml_kv_store_fill_ratio >= 0.5
         for: 5m
         labels:
           severity: warning
         annotations:
-          summary: "The store of {{ $labels.instance }} is at least half full"
+          summary: "The store of {{ $labels.instance }} is at least half full{{ with $labels.limit }}: {{ . }}{{ end }}"
           runbook_url: docs/guides/runbooks.md#mlstorehalffull
 
       - alert: MlStoreFull
         # A store can refuse its own writes from this ratio on: rings have a reserve, and the ratio can be a sixteenth too low.
         # The series of rejections appears only with the first one, which increase() does not see.
         expr: >-
-          ml_kv_store_fill_ratio >= 0.875
+          ml_kv_limit_used_ratio >= 0.875
+          or on (job, instance) ml_kv_store_fill_ratio >= 0.875
           or on (job, instance) increase(ml_kv_rejected_pairs_total{reason="too_many_keys"}[10m]) > 0
           or on (job, instance) (
             ml_kv_rejected_pairs_total{reason="too_many_keys"} > 0 unless ml_kv_rejected_pairs_total offset 10m
@@ -225,7 +228,7 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "The store of {{ $labels.instance }} is full, or nearly so"
+          summary: "The store of {{ $labels.instance }} is full, or nearly so{{ with $labels.limit }}: {{ . }}{{ end }}"
           runbook_url: docs/guides/runbooks.md#mlstorefull
 
       - alert: MlValuesNotSaved

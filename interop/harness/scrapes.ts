@@ -26,7 +26,9 @@ export class Scrapes {
       for (const name of metrics?.names() ?? []) {
         for (const { labels, value } of metrics?.series(name) ?? []) {
           const isMoment = name.endsWith('_timestamp_seconds');
-          this.#add(name, { ...labels, instance }, isMoment ? value - START_S : value);
+          // The value of a histogram is its count.
+          const full = name.endsWith('_duration_seconds') ? `${name}_count` : name;
+          this.#add(full, { ...labels, instance }, isMoment ? value - START_S : value);
         }
       }
     }

@@ -1,4 +1,4 @@
-import { readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { build } from 'esbuild';
 import { expect, test } from 'vitest';
@@ -49,6 +49,12 @@ test('ml-server installs globally from its tarball', async () => {
   const noScope = ['--@ml:registry=http://127.0.0.1:9/', '--fetch-retry-mintimeout=100'];
   await run('npm', 'install', '--global', `--prefix=${folder}`, ...noScope, tarball('apps/server'));
   expect(await run('bin/ml-server', '-version')).toContain('revision');
+  for (const file of [
+    'prometheus/alerts.yaml',
+    'prometheus/workers.yaml',
+    'grafana/ml-workers.json',
+  ])
+    expect(existsSync(join(folder, 'lib/node_modules/@ml/server/dist', file)), file).toBe(true);
 });
 
 test('esbuild bundles one copy, in both module formats', async () => {

@@ -2,7 +2,6 @@ import { execFile } from 'node:child_process';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { ringCodec } from '@ml/ring';
 import { InstanceDesc, RingDesc } from '@ml/ring/model';
@@ -11,22 +10,17 @@ import { afterEach, beforeEach, expect, test } from 'vitest';
 
 import { ChartV2 } from '../../apps/server/test/support/chart-v2.ts';
 import { SimCluster, type SimMember } from '../../apps/server/test/support/cluster.ts';
-import { CLASSIC } from '../../apps/server/test/support/pages.ts';
+import { CLASSIC, host, pagesOf } from '../../apps/server/test/support/pages.ts';
 import {
   DISTRIBUTORS,
   many,
   ProductCluster,
   pyroscope,
 } from '../../apps/server/test/support/product-cluster.ts';
-import { Scrapes } from '../harness/scrapes.ts';
+import { countRules, expectAlerts as expectOf, testRules } from '../harness/alerts.ts';
 
 const run = promisify(execFile);
-const rules = fileURLToPath(new URL('../../deploy/prometheus/alerts.yaml', import.meta.url));
 
-const SCRAPE_MS = 30_000;
-const HEALTHY_MS = 300_000;
-/** The most patient alerts wait for ten minutes, and look back at ten more. */
-const BROKEN_MS = 1_500_000;
 /** A small store, and settings with which half an hour takes a second. */
 const CONFIG = {
   limits: { maxKeys: 5 },
@@ -175,6 +169,16 @@ const troubles: readonly Trouble[] = [
     },
   },
   {
+    when: 'a client keeps sending too large a body',
+    alerts: ['MlRequestsRefused'],
+    breakIt: async ({ cluster, members: [a] }) => {
+      const app = await pagesOf(a, cluster).ready();
+      const request = { method: 'POST', url: '/api/v1/owners', headers: { host } } as const;
+      const payload = 'x'.repeat(2_000_000);
+      cluster.runtime.timers.every(60_000, () => void app.inject({ ...request, payload }).then());
+    },
+  },
+  {
     when: 'most packets of a node are lost',
     alerts: ['MlNodeSlow'],
     breakIt: ({ cluster: { network }, members: [a, b, c, d] }) => {
@@ -264,44 +268,22 @@ async function expectFiring(
   await expectAlerts(alerts, { cluster, targets }, () => breakIt({ cluster, members, targets }));
 }
 
-/** Scrapes the targets before and after `breakIt`, and has promtool evaluate the rules on that. */
-async function expectAlerts(
+/** The rules for workers are loaded too, to show that they stay quiet for servers. */
+function expectAlerts(
   alerts: readonly string[],
-  { cluster, targets }: Pick<Setup, 'cluster' | 'targets'>,
+  { cluster: { runtime }, targets }: Pick<Setup, 'cluster' | 'targets'>,
   breakIt: () => void | Promise<void>,
 ): Promise<void> {
-  const scrapes = new Scrapes('ml-server');
-  const watch = async (ms: number): Promise<void> => {
-    for (let passed = 0; passed < ms; passed += SCRAPE_MS) {
-      scrapes.take(new Map([...targets].map(([name, member]) => [name, member?.metrics])));
-      await cluster.runtime.runFor(SCRAPE_MS);
-    }
-  };
-  await watch(HEALTHY_MS);
-  await breakIt();
-  await watch(BROKEN_MS);
-
-  const unit = {
-    interval: `${SCRAPE_MS}ms`,
-    input_series: scrapes.series(),
-    promql_expr_test: [
-      {
-        expr: 'group by (alertname) (ALERTS{alertstate="firing"})',
-        eval_time: `${HEALTHY_MS + BROKEN_MS - SCRAPE_MS}ms`,
-        exp_samples: alerts.map((alert) => ({ labels: `{alertname="${alert}"}`, value: 1 })),
-      },
-    ],
-  };
-  const file = join(dir, 'test.json');
-  // JSON is YAML.
-  await writeFile(file, JSON.stringify({ rule_files: [rules], tests: [unit] }));
-  await run('promtool', ['test', 'rules', file]);
+  return expectOf(
+    alerts,
+    { runtime, job: 'ml-server', files: ['alerts', 'workers'], targets },
+    breakIt,
+  );
 }
 
 test('promtool accepts the rules, and each has a test', async () => {
-  const { stdout } = await run('promtool', ['check', 'rules', rules]);
   const alerts = new Set([...troubles, ...productTroubles].flatMap((trouble) => trouble.alerts));
-  expect(stdout).toContain(`${alerts.size} rules found`);
+  expect(await countRules('alerts')).toBe(alerts.size);
 });
 
 test('no alert fires in a healthy cluster', async () => {
@@ -310,6 +292,79 @@ test('no alert fires in a healthy cluster', async () => {
 
 test.for(troubles)('$alerts.0 fires when $when', async ({ alerts, breakIt, isClassic }) => {
   await expectFiring(alerts, breakIt, isClassic);
+});
+
+test('no alert fires during a rollout', async () => {
+  await expectFiring([], async ({ cluster, members, targets }) => {
+    for (const { member, config } of members) {
+      const name = config.ring.instanceId;
+      await cluster.during(member.leave());
+      await cluster.during(member[Symbol.asyncDispose]());
+      targets.set(name, undefined);
+      await cluster.runtime.runFor(30_000);
+      const next = cluster.add(name, { config: CONFIG });
+      targets.set(name, next);
+      await cluster.during(next.start());
+      await cluster.runtime.runFor(60_000);
+    }
+  });
+});
+
+/** Three sidecars, whose replicas pass their checks until `fail()` is called. */
+async function sidecars(cluster: SimCluster, server: { readonly allowEmptyRing?: boolean } = {}) {
+  const targets: Setup['targets'] = new Map();
+  let failure: string | undefined;
+  const start = async (name: string): Promise<void> => {
+    const config = { ...CONFIG, server, healthCheck: { url: 'tcp://web:80' } };
+    const node = cluster.add(name, { config });
+    targets.set(name, node);
+    const address = { host: node.ip, port: 80 };
+    await cluster.during(node.member.start({ address, probe: async () => failure }));
+  };
+  const stop = async (name: string): Promise<void> => {
+    const member = targets.get(name)?.member;
+    if (member !== undefined) await cluster.during(member.leave());
+    targets.delete(name);
+  };
+  for (const name of ['a', 'b', 'c']) await start(name);
+  await cluster.runtime.runFor(30_000);
+  /** Replaces each pod by one with a new name, as a Deployment does. */
+  const roll = async (): Promise<void> => {
+    for (const name of [...targets.keys()]) {
+      await start(`${name}-new`);
+      await cluster.runtime.runFor(30_000);
+      await stop(name);
+    }
+  };
+  const fail = (): void => {
+    failure = 'status 500';
+  };
+  return { cluster, targets, roll, fail };
+}
+
+test('no alert fires during a rollout of sidecars', async () => {
+  await using cluster = new SimCluster();
+  const service = await sidecars(cluster);
+  await expectAlerts([], service, service.roll);
+});
+
+test.for([false, true])(
+  'MlWritesFail fires when each replica fails its check (sidecars replaced meanwhile: %s)',
+  async (isRolled) => {
+    await using cluster = new SimCluster();
+    const service = await sidecars(cluster);
+    await expectAlerts(['MlWritesFail'], service, async () => {
+      service.fail();
+      await cluster.runtime.runFor(600_000);
+      if (isRolled) await service.roll();
+    });
+  },
+);
+
+test('no alert fires for an empty ring that is allowed', async () => {
+  await using cluster = new SimCluster();
+  const service = await sidecars(cluster, { allowEmptyRing: true });
+  await expectAlerts([], service, service.fail);
 });
 
 test.for(productTroubles)(
@@ -385,7 +440,5 @@ test('MlStoreFull fires for one burst of rejections, whose series is new', async
     input_series: [{ series, values: '_x10 7x30' }],
     promql_expr_test: [firingAt('12m', 1), firingAt('30m', 0)],
   };
-  const file = join(dir, 'test.json');
-  await writeFile(file, JSON.stringify({ rule_files: [rules], tests: [unit] }));
-  await run('promtool', ['test', 'rules', file]);
+  await testRules(['alerts'], unit);
 });

@@ -4,20 +4,26 @@ import { parse } from 'yaml';
 
 const read = (path: string) => readFileSync(new URL(`../../${path}`, import.meta.url), 'utf8');
 
-const [, ofServer = ''] = read('docs/reference/metrics.md').split('## `ml-server`');
-const documented = new Set([...ofServer.matchAll(/^\| `(\w+)` \|/gm)].map(([, name = '']) => name));
+const [ofPackages = '', ofServer = ''] = read('docs/reference/metrics.md').split('## `ml-server`');
+const namesIn = (text: string) =>
+  [...text.matchAll(/^\| `(\w+)` \|/gm)].map(([, name = '']) => name);
+const documented = new Set(namesIn(ofServer));
+/** The packages put no prefix before the metrics of a ring. */
+const ofWorkers = new Set(namesIn(ofPackages + ofServer.replaceAll('`pyroscope_', '`')));
 
-test.for(['deploy/prometheus/alerts.yaml', 'deploy/grafana/ml-server.json'])(
-  '%s uses only metrics that a node has',
-  (path) => {
-    const used = read(path).match(/\b(?:memberlist|ml|pyroscope)_\w+\b/g) ?? [];
-    expect(used.length).toBeGreaterThan(0);
-    const unknown = used.filter(
-      (name) => !documented.has(name.replace(/(?<=_seconds)_(bucket|count)$/, '')),
-    );
-    expect(unknown).toEqual([]);
-  },
-);
+test.for([
+  ['deploy/prometheus/alerts.yaml', documented],
+  ['deploy/grafana/ml-server.json', documented],
+  ['deploy/prometheus/workers.yaml', ofWorkers],
+  ['deploy/grafana/ml-workers.json', ofWorkers],
+] as const)('%s uses only metrics that exist', ([path, known]) => {
+  const used = read(path).match(/\b(?:memberlist|ml|pyroscope|ring)_\w+\b/g) ?? [];
+  expect(used.length).toBeGreaterThan(0);
+  const unknown = used.filter(
+    (name) => !known.has(name.replace(/(?<=_seconds)_(bucket|count)$/, '')),
+  );
+  expect(unknown).toEqual([]);
+});
 
 test('the tuning guide names only metrics that both Pyroscope and a node have', () => {
   const { metrics } = JSON.parse(read('apps/server/test/facts/pyroscope-v1.18.0-metrics.json'));
@@ -36,13 +42,20 @@ interface Rules {
   }[];
 }
 
+const alerts = ['alerts', 'workers'].flatMap((file) => {
+  const rules: Rules = parse(read(`deploy/prometheus/${file}.yaml`));
+  return rules.groups.flatMap((group) => group.rules);
+});
+
+test('an alert that both files have is the same in each, so that it pages once', () => {
+  for (const rule of alerts) expect(rule).toEqual(alerts.find(({ alert }) => alert === rule.alert));
+});
+
 test('each alert leads to its runbook, and each runbook has its alert', () => {
-  const rules: Rules = parse(read('deploy/prometheus/alerts.yaml'));
-  const alerts = rules.groups.flatMap((group) => group.rules);
   const sections = [...read('docs/guides/runbooks.md').matchAll(/^## (.+)$/gm)].map(
     ([, name]) => name,
   );
-  expect(sections).toEqual(alerts.map(({ alert }) => alert));
+  expect(sections).toEqual([...new Set(alerts.map(({ alert }) => alert))]);
   for (const { alert, annotations } of alerts) {
     expect(annotations.runbook_url).toBe(`docs/guides/runbooks.md#${alert.toLowerCase()}`);
   }
