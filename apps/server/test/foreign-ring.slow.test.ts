@@ -15,6 +15,8 @@ async function addProduct(cluster: SimCluster, name: string): Promise<SimMember>
   const encode = vi.spyOn(settings, 'encodeSettings').mockReturnValueOnce(new Uint8Array());
   const product = cluster.add(name, { config: { ring: { mode: 'observer' } } });
   encode.mockRestore();
+  // An observer leaves its rings out of its full state, and a product does not.
+  vi.spyOn(product.kv, 'observe').mockReturnValue();
   await cluster.during(product.start());
   await cluster.during(product.kv.ready());
   return product;
