@@ -41,6 +41,7 @@ test('no request about a key fails while all processes are replaced, one after t
 
   async function replaceAll(): Promise<void> {
     const servers = await Promise.all(['a', 'b', 'c', 'd'].map(startServer));
+    await Promise.all(servers.map(({ cluster }) => cluster.ready()));
     for (let client = 0; client < 10; client += 1) void useServers();
     for (const server of servers) {
       await stopServer(server);

@@ -1,10 +1,7 @@
 import { sleep } from '@ml/runtime';
 import { expect, test } from 'vitest';
 import { ClusterOptionsError } from '../src/errors.ts';
-import { type Process, World } from './support/world.ts';
-
-const warnings = ({ log }: Process) =>
-  log.lines.filter(({ level }) => level === 'warn' || level === 'error');
+import { type Process, World, warningLinesOf } from './support/world.ts';
 
 test('a shutdown finishes jobs, own work and handlers, hands over their writes, and leaves', async () => {
   const world = new World();
@@ -46,7 +43,7 @@ test('a shutdown finishes jobs, own work and handlers, hands over their writes, 
   expect(runners).toHaveLength(1);
   expect((await events.next()).value).toMatchObject({ type: 'leave', reason: 'left' });
   expect(leaving.cluster.kv.state.type).toBe('terminated');
-  expect(warnings(leaving)).toEqual([]);
+  expect(warningLinesOf(leaving)).toEqual([]);
 });
 
 test('work that never ends cannot hold a shutdown past its limit, or keep it from leaving', async () => {
@@ -66,7 +63,7 @@ test('work that never ends cannot hold a shutdown past its limit, or keep it fro
   await runtime.settle(a.cluster.shutdown({ timeoutMs: 6000, drain }));
   expect(runtime.now - startedAt).toBeLessThanOrEqual(6000);
   expect(signal?.aborted).toBe(true);
-  expect(warnings(a)[0]?.fields).toMatchObject({ step: 'the drain function', limitMs: 4000 });
+  expect(warningLinesOf(a)[0]?.fields).toMatchObject({ step: 'the drain function', limitMs: 4000 });
   expect((await runtime.settle(events.next())).value).toMatchObject({ reason: 'left' });
 });
 
@@ -93,7 +90,7 @@ test('a failing drain function is logged, and a second call waits for the first'
     Promise.all([a.cluster.shutdown({ drain }), a.cluster.shutdown({ drain })]),
   );
   expect([calls, a.cluster.kv.state.type]).toEqual([1, 'terminated']);
-  expect(warnings(a)).toMatchObject([{ message: 'a step of the shutdown failed' }]);
+  expect(warningLinesOf(a)).toMatchObject([{ message: 'a step of the shutdown failed' }]);
 });
 
 test.each([{ timeout: 5 }, { timeoutMs: -1 }, { timeoutMs: '5' }, { drain: 1 }, { server: {} }])(
