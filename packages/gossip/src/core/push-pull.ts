@@ -163,7 +163,7 @@ export class PushPuller {
     const spare = alive.some(fails) ? sample((one) => !isGone(one.state) && !fails(one)) : [];
     const peers = [...new Set([...first, ...alive, ...spare])];
     this.#context.emit({ type: 'pushPull', to: peers.map(({ identity }) => identity.address) });
-    if (peers.length > 0 && !peers.some((peer) => this.#holdsState(peer)))
+    if (peers.length > 0 && !peers.some((peer) => holdsState(this.#context, peer)))
       this.#substitute(now, now + this.#intervalMs, allows);
     this.#schedule(now);
   }
@@ -180,7 +180,7 @@ export class PushPuller {
         entry !== this.#membership.ownEntry &&
         entry.state === 'alive' &&
         allows(entry) &&
-        this.#holdsState(entry) &&
+        holdsState(this.#context, entry) &&
         !isFailing(entry.identity.address),
     );
     if (peer !== undefined) emit({ type: 'pushPull', to: [peer.identity.address] });
@@ -188,14 +188,14 @@ export class PushPuller {
     if (next < until) timers.set(next, (at) => this.#substitute(at, until, allows));
   }
 
-  #holdsState(entry: MemberEntry): boolean {
-    const { delegates, ask } = this.#context;
-    return ask('holdsState', true, () => delegates.delegate?.holdsState?.(memberOf(entry)) ?? true);
-  }
-
   get #intervalMs(): number {
     return pushPullIntervalMs(this.#context.config.pushPullIntervalMs, this.#context.members.size);
   }
+}
+
+/** As `Delegate.holdsState`. */
+export function holdsState({ delegates, ask }: CoreContext, entry: MemberEntry): boolean {
+  return ask('holdsState', true, () => delegates.delegate?.holdsState?.(memberOf(entry)) ?? true);
 }
 
 function recordOf({ identity, state, incarnation }: MemberEntry): PushPullRecord {

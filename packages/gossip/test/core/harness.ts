@@ -31,6 +31,8 @@ export interface HarnessOptions {
   readonly hasDatagrams?: boolean;
   /** When the transport last heard others. Default: never. */
   readonly heardAt?: () => number | undefined;
+  readonly isFailing?: () => boolean;
+  readonly keepsConnections?: boolean;
 }
 
 /** A packet that the core sent, and the messages in it. */
@@ -88,6 +90,8 @@ export class Harness {
       metrics,
       delegates: options.delegates ?? {},
       heardAt: options.heardAt ?? (() => undefined),
+      isFailing: options.isFailing ?? (() => false),
+      keepsConnections: options.keepsConnections ?? false,
     });
     this.core.start(0);
     this.#drain();
