@@ -1,7 +1,9 @@
 import { loadConfig } from '@ml/config';
 import { describeOptions } from '@ml/config/internal';
 import { expect, test } from 'vitest';
+import { readCommand } from '../src/cli/command.ts';
 import { clusterOptions, tcpTransportOptions } from '../src/config/flags/cluster.ts';
+import { gossipConfigOf } from '../src/config/flags/store.ts';
 import { serverSection } from '../src/config/server-config.ts';
 
 /** Switches without which the options beside them have no effect. */
@@ -46,3 +48,11 @@ test.each(
     expect(optionsOf(`-${flag}=${value}`)).not.toEqual(before);
   },
 );
+
+test.each([
+  [[], undefined],
+  [['-memberlist.compression-algorithm=lzw'], 'lzw'],
+])('with the flags %j, the compression algorithm is %s', (flags, algorithm) => {
+  const { config } = readCommand(flags, {});
+  expect(gossipConfigOf(config.memberlist).compressionAlgorithm).toBe(algorithm);
+});

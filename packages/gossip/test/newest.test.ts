@@ -150,6 +150,24 @@ describe('compression, G-61 G-62', () => {
     expect(compressIfShorter(new Uint8Array(CAP_BYTES + 1), 'snappy')).toBeUndefined();
   });
 
+  test.each([
+    [undefined, 1, '00'],
+    [undefined, 2, '01'],
+    ['lzw', 2, '00'],
+  ] as const)(
+    'with the setting %s, a member of lowest version %i gets algorithm %s',
+    (compressionAlgorithm, pMin, code) => {
+      const config = { gossipIntervalMs: 1, compression: true, compressionAlgorithm };
+      const delegate = { ...CHATTY, broadcasts: () => [new Uint8Array(500)] };
+      const harness = new Harness({ config, delegates: { delegate } });
+      harness.receive(alive('b', 1, { versions: Uint8Array.of(pMin, 5, 2, 0, 0, 0) }));
+      harness.advance(1);
+      expect(toHex(harness.sent()[0]?.bytes ?? new Uint8Array(0))).toContain(
+        `0982a4416c676f${code}`,
+      );
+    },
+  );
+
   test('uses the configured algorithm for gossip', () => {
     const config = {
       gossipIntervalMs: 1,

@@ -10,7 +10,12 @@ export function withDefaults(config: ServerConfig, isSet: (flag: string) => bool
   const ring = withRingDefaults(config.ring, isSet);
   const rejoinsSlowly = ring.mode === 'observer' && !isSet('cluster.rejoin-interval');
   const slow = rejoinsSlowly && { rejoinIntervalMs: OBSERVER_REJOIN_MS };
-  return { ...config, ring, cluster: { ...config.cluster, ...slow } };
+  // An empty algorithm lets gossip choose by the receiver.
+  const chosen = !isSet('memberlist.compression-algorithm') && {
+    compressionAlgorithm: '' as const,
+  };
+  const memberlist = { ...config.memberlist, ...chosen };
+  return { ...config, ring, memberlist, cluster: { ...config.cluster, ...slow } };
 }
 
 /**

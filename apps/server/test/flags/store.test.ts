@@ -44,7 +44,8 @@ describe('the options of a gossiped store', () => {
     expect({ ...memberlistKvDefaults, ...options }).toEqual({
       ...memberlistKvDefaults,
       name: 'a',
-      gossip: gossipPresets.dskit,
+      // As dskit declares the flag. A server on which it is not set replaces that with the library's default.
+      gossip: { ...gossipPresets.dskit, compressionAlgorithm: 'lzw' },
     });
   });
 
