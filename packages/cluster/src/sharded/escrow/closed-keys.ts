@@ -1,9 +1,18 @@
-/** Beyond this many, all keys count as closed until the last of these opens. */
+/**
+ * The most keys that are tracked one by one. Beyond it, every key counts as closed until the last of their windows
+ * ends.
+ */
 export const MAX_CLOSED_KEYS = 20_000;
-/** A key must not open before its window ends at the owner, whose clock may run slower. */
+/**
+ * Lengthens each closure, because the owner's clock may run slower than ours, and its window would then still be open.
+ */
 const CLOCK_RATE_MARGIN = 1.05;
 
-/** The keys that this member may not spend its share of. Closing too many, or for too long, only costs speed. */
+/**
+ * The *closed* keys: those so near their limit that this member must send each hit to the key's owner, instead of
+ * allowing it from its own share. Closing too many keys, or for too long, costs round trips but never allows too many
+ * hits.
+ */
 export class ClosedKeys {
   readonly #until = new Map<string, number>();
   #allUntil = 0;
@@ -13,7 +22,11 @@ export class ClosedKeys {
     return now < this.#allUntil || now < (this.#until.get(key) ?? 0);
   }
 
-  /** @param key undefined: all keys @param leftMs of the window, by the owner's clock */
+  /**
+   * Closes a key until its rate-limit window ends.
+   * @param key undefined closes all keys
+   * @param leftMs the time that is left of the window, by the owner's clock
+   */
   close(key: string | undefined, leftMs: number, now: number): void {
     const until = now + leftMs * CLOCK_RATE_MARGIN;
     this.#lastUntil = Math.max(this.#lastUntil, until);
@@ -28,7 +41,7 @@ export class ClosedKeys {
     }
   }
 
-  /** Frees the keys that were closed first, if they are open again. */
+  /** Removes the expired entries from the start of the map. It stops at the first key that is still closed. */
   sweep(now: number): void {
     for (const [key, until] of this.#until) {
       if (until > now) return;

@@ -4,19 +4,28 @@ import type { Increment, Operation } from '../core/operation.ts';
 import type { ShardedStore } from '../sharded-store.ts';
 import { MAX_KEY_LENGTH, type Terms, thresholdOf } from './terms.ts';
 
-/** For how many counters the end of the last window is kept. It is needed only until their hits are settled. */
+/**
+ * For how many counters the end of the previous window is remembered. That time is needed only until the window's hits
+ * are settled.
+ */
 const MAX_ENDED_WINDOWS = 10_000;
 
-/** Has every member close a key and settle its hits. Rejects if one has not. */
+/** Makes every member stop using its share of a key, and report its hits. Rejects if a member has not done so. */
 export type Recall = (key: string, leftMs: number) => Promise<unknown>;
 
-/** The owner's part of escrow: near the limit, it counts a hit only after all shares of the key have been recalled. */
+/**
+ * The part of escrow that runs at a key's owner. Once a key's count reaches the threshold, the owner counts further
+ * hits only after it has *recalled* the key: every member has stopped using its share, and has reported its hits.
+ */
 export class Gate {
   readonly #store: ShardedStore;
   readonly #threshold: number;
   readonly #recall: Recall;
   readonly #endedAt = new LRUCache<string, number>({ max: MAX_ENDED_WINDOWS });
-  /** By entry, so a recall ends with its window. It holds only in its round: a later member has not closed the key. */
+  /**
+   * The recall of each counter. The map's key is the counter's entry, so a recall is forgotten when the window ends. A
+   * recall is valid only in its rebalance round, because a member that joins later has not heard of it.
+   */
   readonly #recalls = new WeakMap<Entry, { readonly round: number; isDone: boolean }>();
 
   constructor(store: ShardedStore, terms: Terms, recall: Recall) {
@@ -30,7 +39,7 @@ export class Gate {
   }
 
   admit(key: string, increment: Increment, now: number): Operation | undefined {
-    // Also for a settlement: this reports a window that has just ended to `onExpired`.
+    // Settlements need this call too. If the key's window has just ended, `peek()` reports that to `onExpired()`.
     const entry = this.#store.table.peek(key, now);
     const { agesMs, ttlMs, lost } = increment;
     if (agesMs) return Object.assign(this.#inThisWindow(key, agesMs, ttlMs, now), { lost });
@@ -39,13 +48,16 @@ export class Gate {
     return this.#isRecalled(key, entry, now) ? increment : undefined;
   }
 
-  /** A hit from before the end of the last window would take the place of one in this window. */
+  /**
+   * Counts only the reported hits that fall into the present window. An older one would wrongly use up this window's
+   * limit.
+   */
   #inThisWindow(key: string, agesMs: readonly number[], windowMs: number, now: number): Operation {
     const maxAgeMs = Math.min(windowMs, now - (this.#endedAt.get(key) ?? -Infinity));
     const counted = agesMs.filter((ageMs) => ageMs <= maxAgeMs);
     const [oldestMs] = counted;
     if (oldestMs === undefined) return { type: 'count' };
-    // A window begins with its first hit, and not with the settlement.
+    // The window begins when its first hit was allowed, and not when that hit is reported.
     const ttlMs = Math.max(Number.MIN_VALUE, windowMs - oldestMs);
     return { type: 'increment', by: counted.length, ttlMs };
   }
@@ -60,7 +72,8 @@ export class Gate {
       () => {
         recall.isDone = true;
       },
-      // The count may lack a member's hits, so the next hit recalls again.
+      // If the recall fails, the count may lack a member's hits. The recall is forgotten, so that the next hit repeats
+      // it.
       () => this.#recalls.get(entry) === recall && this.#recalls.delete(entry),
     );
     return false;

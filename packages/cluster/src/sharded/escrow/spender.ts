@@ -8,7 +8,9 @@ import { ClosedKeys } from './closed-keys.ts';
 import { type Terms, thresholdOf } from './terms.ts';
 
 const SETTLE_INTERVAL_MS = 50;
-/** For how many keys the owner's last answer is kept. It serves only to report a count, never to decide. */
+/**
+ * For how many keys the owner's last count is remembered. It is only reported to the caller, and never decides a hit.
+ */
 const MAX_KNOWN_KEYS = 10_000;
 /**
  * For how many keys hits can be unsettled. Hits of further keys wait for their owner: without that backpressure, a flood of new
@@ -17,17 +19,17 @@ const MAX_KNOWN_KEYS = 10_000;
 const MAX_ACCOUNTS = 5000;
 const LOG_INTERVAL_MS = 600_000;
 
-/** The unsettled hits of a key. */
+/** The hits of one key that this member has allowed, and that the key's owner has not confirmed yet. */
 interface Account {
-  /** When each hit was allowed that has not been sent yet. */
+  /** The time at which each hit was allowed, for the hits that have not been sent to the owner yet. */
   readonly unsent: number[];
-  /** Sent or not. */
+  /** The number of unconfirmed hits, whether they have been sent or not. */
   hits: number;
-  /** The settlement in flight. Never rejects. */
+  /** The report to the owner that is in flight. Never rejects. */
   settling: Promise<void> | undefined;
 }
 
-/** Allows hits from this member's share, and settles them with the owners of their keys. */
+/** Allows hits from this member's share, and *settles* them: it reports them to the owners of their keys. */
 export class Spender {
   readonly closed: ClosedKeys = new ClosedKeys();
   readonly #context: FeatureContext;
@@ -52,7 +54,10 @@ export class Spender {
     return this.#accounts.size === 0;
   }
 
-  /** The count as far as this member knows it, which is within the limit. Undefined if the owner has to decide. */
+  /**
+   * Allows a hit, and returns the key's count as far as this member knows it. Undefined if the key's owner has to
+   * decide.
+   */
   spend(key: string, share: number, now: number): Count | undefined {
     const account = this.#accounts.get(key) ?? { unsent: [], hits: 0, settling: undefined };
     if (account.hits >= share || this.closed.has(key, now)) return undefined;
@@ -62,7 +67,7 @@ export class Spender {
     }
     account.hits += 1;
     account.unsent.push(now);
-    // The share of a busy key is refilled before it runs out.
+    // Reports at once when half of the share is used, so that a busy key's share is free again before it runs out.
     if (account.unsent.length > share / 2) this.#send(key, account);
     else this.#settleSoon();
     const { limit, windowMs } = this.#terms;
@@ -71,11 +76,11 @@ export class Spender {
     return [Math.min(limit, known.count + account.hits), known.endsAt - now];
   }
 
-  /** Takes an answer of the key's owner. */
+  /** Records a count that the key's owner has sent. */
   learn(key: string, [count, leftMs]: Count): void {
     const now = this.#context.runtime.clock.now();
     this.#known.set(key, { count, endsAt: now + leftMs });
-    // A share that was refilled now would no longer be covered by the reserve.
+    // Above the threshold, the reserve no longer has room for a whole share of each member.
     if (count > thresholdOf(this.#terms)) this.closed.close(key, leftMs, now);
   }
 
@@ -119,10 +124,11 @@ export class Spender {
     const settlement = settlementOf(clock, account.unsent.splice(0), windowMs);
     try {
       const count = await this.#store.ask<unknown>(key, settlement);
-      // There is none if the window of these hits has ended.
+      // The answer has no count if the window of these hits has ended.
       if (Array.isArray(count)) this.learn(key, [Number(count[0]), Number(count[1])]);
     } catch (err) {
-      // Otherwise a member that is cut off from the owner would allow a share after each failure.
+      // Closes the key. Otherwise a member that is cut off from the owner would allow a whole share again after each
+      // failure.
       this.closed.close(key, windowMs, clock.now());
       const fields = { err, store: this.#store.name };
       this.#log.warn(fields, 'hits that a rate limit allowed from escrow may not be counted');
@@ -134,13 +140,13 @@ export class Spender {
   }
 }
 
-/** Hits that are allowed already. */
+/** The operation that reports hits to their key's owner. The owner counts them without checking the limit. */
 function settlementOf(clock: Clock, allowedAt: readonly number[], windowMs: number): Increment {
   return {
     type: 'increment',
     by: allowedAt.length,
     ttlMs: windowMs,
-    /** Read anew for each attempt. */
+    /** A getter, so that a repeated request has the hits' present ages. */
     get agesMs(): readonly number[] {
       const now = clock.now();
       return allowedAt.map((at) => Math.floor(now - at));

@@ -1,25 +1,27 @@
-/** A longer key is always counted at its owner, which bounds the size of a list of keys. */
+/**
+ * Hits of longer keys always go to the key's owner. That bounds the size of the lists of keys that members exchange.
+ */
 export const MAX_KEY_LENGTH = 200;
-/** Bounds what a crash loses, and the size of a settlement. */
+/** The largest share. It bounds the hits that go uncounted if a member crashes, and the size of one report. */
 const MAX_SHARE = 250;
 
-/** A rate limit. Escrow is used only while all members have the same. */
+/** A rate limit. Members use escrow only while all of them have the same limit and window. */
 export interface Terms {
   readonly limit: number;
   readonly windowMs: number;
 }
 
-/** The hits that all shares together may hold. */
+/** The *reserve*: how many hits of a key all members together may allow without asking its owner. */
 function reserveOf({ limit }: Terms): number {
   return Math.floor(limit / 4);
 }
 
-/** Up to this count, a key stays within its limit even if every share is spent. */
+/** The *threshold*. Up to this count, a key stays within its limit even if every member uses its whole share. */
 export function thresholdOf(terms: Terms): number {
   return terms.limit - reserveOf(terms);
 }
 
-/** How many unsettled hits of a key one member may hold. The key's owner needs no share. */
+/** The *share*: how many hits of a key one member may allow before it has reported them. The key's owner needs none. */
 export function shareOf(terms: Terms, members: number): number {
   return Math.min(MAX_SHARE, Math.floor(reserveOf(terms) / Math.max(1, members - 1)));
 }
