@@ -79,7 +79,7 @@ export default defineConfig({
         ...section(
           'Examples',
           'examples',
-          'assemble/README small-services/README service/README fastify/README hono/README nestjs/README nextjs/README once-a-night/README redis-streams/README chat/README cache/README sharded-counter/README leader-per-key/README ingesters/README',
+          'monitor/README assemble/README small-services/README service/README fastify/README hono/README nestjs/README nextjs/README once-a-night/README redis-streams/README chat/README cache/README sharded-counter/README ingesters/README',
         ),
         collapsed: true,
       },

@@ -58,7 +58,7 @@ const EXAMPLES: Readonly<Record<string, readonly [started: RegExp, works: RegExp
   // Its clients are browsers. examples/chat/test has them talk.
   chat: [/^serves /, /^serves http:\/\/127\.0\.0\.1:3002 /m],
   ingesters: [/is ready/, /\["hello"\]/],
-  'leader-per-key': [/^worker-\d leads/, /leads: backup/],
+  monitor: [/^serves /, /^acme\/home is down$/m],
   'once-a-night': [/^listens at /, /^finished /m],
   rooms: [/^Open ports 3000 and 3001 /, /^\[\]$/m],
   'sharded-counter': [/^counter-\d counts at/, /\{"key":"visits","total":1\}/],

@@ -89,6 +89,7 @@ const PROGRAMS = [
   'examples/chat/src/main.ts',
   'examples/ingesters/src/distributor.ts',
   'examples/ingesters/src/ingester.ts',
+  'examples/monitor/src/daily.ts',
   'examples/small-services/src/logs.ts',
   'examples/rooms/src/main.ts',
   'examples/redis-streams/deploy/kubernetes.yaml',
