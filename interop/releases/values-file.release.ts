@@ -62,3 +62,14 @@ test('the previous release opens our file whole, also after a crash', async () =
       0,
     ]);
 });
+
+test('the previous release opens a file of ours that is in parts, and has more values than it allows', async () => {
+  const folder = scratchFolder();
+  const kv = await open(folder);
+  for (let n = 0; n <= 12_000; n++) await kv.values().set(`k${n}`, n);
+  await kv.values().delete('k0');
+  await kv.counter('kept').add(3);
+  await kv.close();
+  const read = `console.log(JSON.stringify([(await values.list()).length, await kv.counter('kept').value()]))`;
+  expect(JSON.parse(await onRelease(PREVIOUS_RELEASE, folder, read))).toEqual([12_000, 3]);
+});

@@ -25,11 +25,13 @@ interface StoreParts {
   shared(): readonly (readonly [key: string, entry: Entry])[];
 }
 
-/** The items of large values, encoded ahead of a full state, and the entries that they were taken from. */
-export type EncodedItems = ReadonlyMap<
-  string,
-  { readonly entry: Entry; readonly pairs: readonly Uint8Array[] }
->;
+/** The items of a large value, encoded ahead of a full state, and the entry that they were taken from. */
+interface Encoded {
+  readonly entry: Entry;
+  readonly pairs: readonly Uint8Array[];
+}
+
+export type EncodedItems = ReadonlyMap<string, Encoded>;
 
 /**
  * Encodes the store for push/pulls. A large value takes several pairs, so that neither side handles all its items in one
@@ -50,10 +52,15 @@ export class States {
     return this.#store.shared().some(([, entry]) => this.#needsParts(entry));
   }
 
-  *encodeLarge(): Steps<EncodedItems> {
-    const encoded = new Map<string, { entry: Entry; pairs: readonly Uint8Array[] }>();
+  /** @param earlier an earlier result, whose pairs are reused for each value that has changed little since */
+  *encodeLarge(earlier?: EncodedItems): Steps<EncodedItems> {
+    const encoded = new Map<string, Encoded>();
     for (const [key, entry] of this.#store.shared()) {
-      if (this.#needsParts(entry))
+      if (!this.#needsParts(entry)) continue;
+      const old = earlier?.get(key);
+      if (old?.entry.codecId === entry.codecId && this.#hasChangedLittle(entry, old.entry))
+        encoded.set(key, old);
+      else
         encoded.set(key, {
           entry,
           pairs: yield* this.#encodeItems(key, entry, this.#namesOf(entry)),
@@ -107,6 +114,18 @@ export class States {
   #needsParts({ codecId, value, deleted }: Entry): boolean {
     const { items } = this.#store.codecs.get(codecId);
     return !deleted && isLarge(items, value) && this.#options.mayUseParts?.() !== false;
+  }
+
+  /** Whether the changes fit in one part, and no item has gone without a trace. */
+  #hasChangedLittle(entry: Entry, earlier: Entry): boolean {
+    const { items } = this.#store.codecs.get(entry.codecId);
+    if (items === undefined) return false;
+    const changes = batchesOf(items, entry.value, this.#namesOf(entry, earlier), PART_BYTES);
+    const isHeld = (name: string): boolean => items.bytesOf(entry.value, name) > 0;
+    return (
+      changes.drop(1).next().done === true &&
+      Iterator.from(this.#namesOf(earlier, entry)).every(isHeld)
+    );
   }
 
   #namesOf({ codecId, value }: Entry, earlier?: Entry): Iterable<string> {

@@ -1,7 +1,7 @@
 import { createMemberlist, gossipPresets } from '@ml/gossip';
 import { expect, test } from 'vitest';
 import { pairsByKey } from '../../src/codecs/full-state.ts';
-import { inTurns } from '../../src/store/turns.ts';
+import { atOnce, inTurns } from '../../src/store/turns.ts';
 import { parseValuesFile } from '../../src/values/file-format.ts';
 import { PORT, TestCluster } from '../support/cluster.ts';
 import { memoryFile } from '../support/memory-file.ts';
@@ -40,6 +40,7 @@ test.each([
   });
   await cluster.settle(peer.join([first.ip]));
   await cluster.runtime.runFor(100);
+  await cluster.settle(peer.leave());
   const pairs = pairsByKey(await cluster.settle(peer.pullState(first.kv.memberlist.self)));
   for (const key of ['ml/values', 'ml/ephemeral']) {
     const longest = Math.max(...pairs.get(key).map(({ bytes }) => bytes.length));
@@ -73,7 +74,7 @@ test('a repair sends parts in both directions', async () => {
 test('a full state has the writes that were made while its parts were encoded', async () => {
   const { cluster, first } = await filled({ gossip });
   const { states } = first.kv.port.store;
-  const large = inTurns(cluster.runtime, states.encodeLarge());
+  const large = atOnce(states.encodeLarge());
   await first.kv.values().set('k1', 'late');
   await first.kv.values().delete('k2');
   const { kv } = await cluster.start();
@@ -135,6 +136,39 @@ test.each([3, 150, 400, 3000])(
       if (keys.delete(key)) await values.delete(key);
       else await values.set(key, keys.add(key).size);
     }
-    expect((await values.list()).map(({ key }) => key)).toEqual([...keys].sort());
+    expect((await values.list()).map(({ key }) => key)).toEqual([...keys].sort((a, b) => (a < b ? -1 : 1)));
   },
 );
+
+test('encoded parts are reused only while little has changed, and nothing has vanished', async () => {
+  const { cluster, first } = await filled({ gossip });
+  await first.kv.ephemeral({ ttlMs: 1000 }).set('brief', 1);
+  const { states } = first.kv.port.store;
+  const earlier = atOnce(states.encodeLarge());
+  const reused = () =>
+    [...atOnce(states.encodeLarge(earlier))]
+      .filter(([key, encoded]) => encoded === earlier.get(key))
+      .map(([key]) => key);
+  await first.kv.values().delete('k1');
+  expect(reused()).toEqual(['ml/values', 'ml/ephemeral']);
+  await cluster.runtime.runFor(2000);
+  expect(reused()).toEqual(['ml/values']);
+  for (let n = 0; n < 300; n++) await first.kv.values().set(`k${n}`, `${TEXT}.`);
+  expect(reused()).toEqual([]);
+});
+
+test('many ephemeral values are renewed a few thousand at a time, and none lapses', async () => {
+  const cluster = new TestCluster();
+  const [{ kv }] = await cluster.startMany(1);
+  for (let n = 0; n < 5000; n++) await kv.ephemeral().set(`k${n}`, n);
+  const { store } = kv.port;
+  let [last, most] = [store.get('ml/ephemeral').value, 0];
+  store.writes.addKey('ml/ephemeral', {
+    changed: (key) => {
+      most = Math.max(most, store.get(key).value.keysChangedSince(last).size);
+      last = store.get(key).value;
+    },
+  });
+  await cluster.runtime.runFor(1_000_000);
+  expect([most, (await kv.ephemeral().list()).length]).toEqual([2000, 5000]);
+});
