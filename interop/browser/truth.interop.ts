@@ -256,6 +256,7 @@ test('a missing server is in every list, has one name, and Forget ends in a heal
   await page.keyboard.type('go');
   await page.getByRole('heading', { name: 'All 2 instances are healthy' }).waitFor();
   expect(await main(page)).toContain('any one of 2 instances');
+  expect(await main(page)).toContain('have 2 of 2 replicas healthy');
 });
 
 test('two instances that went 40 s apart have an age each', async () => {

@@ -28,6 +28,8 @@ export interface Verdict {
   readonly detail: string;
   /** What requests or workers need, and the verdict does not cover. */
   readonly unchecked?: string;
+  /** How many replicas each key has, in a ring that is complete with fewer than are configured. */
+  readonly replicas?: number;
 }
 
 type Judged = Pick<
@@ -357,7 +359,7 @@ function completeVerdict({ ring, total, keys: [, enough] }: Judged): Verdict {
   }
   if (needed === 1) {
     const detail = `Every key has ${count(size, 'replica')}, one for each ${noun}, and needs one.`;
-    return { tone: 'ok', word: 'Healthy', headline, detail };
+    return { tone: 'ok', word: 'Healthy', headline, detail, replicas: size };
   }
   const factor =
     ring.product === undefined

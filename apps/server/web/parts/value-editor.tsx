@@ -45,7 +45,9 @@ export function ValueEditor({ name, texts }: ValueEditorProps): JSX.Element {
     form.current?.scrollIntoView({ block: 'nearest' });
   }, [name]);
   const isReadOnly = CHANGES_AT !== undefined || LACKS_VALUES_FILE;
-  const hasArrived = shown.unanswered !== undefined && isSame(shown.unanswered, stored ?? DELETED);
+  // Waits for the end of the save, whose refusal would otherwise appear after it has been cleared.
+  const hasArrived =
+    !isSending && shown.unanswered !== undefined && isSame(shown.unanswered, stored ?? DELETED);
   const hasConflict = shown.base !== stored && !hasArrived && !isSending;
   useLayoutEffect(() => {
     if (!hasArrived) return;

@@ -160,6 +160,7 @@ function Answer({
   const ifDown = product?.unreachable ? undefined : ifDownWords(cluster, keyShare);
   const elsewhere = elsewhereWords(cluster);
   const hasKeys = keys.some((share) => share > 0);
+  const { replicas } = verdictOf(cluster);
   return (
     <div class="answer">
       <div class="row wrap">
@@ -178,7 +179,12 @@ function Answer({
       {ifDown !== undefined && <p class="safe assumed">{ifDown}</p>}
       <Assumed text={cluster.assumed} />
       {hasKeys && showsRing && (
-        <CoverageBar keys={keys} rf={ring.rf} needed={ring.needed} cluster={cluster} />
+        <CoverageBar
+          keys={replicas === undefined ? keys : [0, 0, 1]}
+          rf={replicas ?? ring.rf}
+          needed={ring.needed}
+          cluster={cluster}
+        />
       )}
       {!isUrgent && (hasKeys || (ring.strategy === 'list' && cluster.total > 0)) && (
         <p class="safe">
