@@ -353,7 +353,7 @@ test.for([false, true])(
   async (isRolled) => {
     await using cluster = new SimCluster();
     const service = await sidecars(cluster);
-    await expectAlerts(['MlWritesFail'], service, async () => {
+    await expectAlerts(['MlWritesFail', 'MlNoSpareInstance'], service, async () => {
       service.fail();
       await cluster.runtime.runFor(600_000);
       if (isRolled) await service.roll();

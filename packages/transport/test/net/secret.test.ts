@@ -85,7 +85,8 @@ test('a dialler says that the secret differs', async () => {
   await using a = await loopbackMember({ secret: OLD });
   await using b = await loopbackMember({ secret: NEXT });
   await expect(a.transport.dial(b.transport.advertised, { timeoutMs: 5000 })).rejects.toThrow(
-    /127\.0\.0\.1:\d+: the peer has another secret/,
+    // Node.js would add the advice to trust the system's CAs.
+    /127\.0\.0\.1:\d+: the peer has another secret(?!.*--use-system-ca)/s,
   );
 });
 
