@@ -57,6 +57,7 @@ describe('a run with three outages', () => {
     );
     expect(verdicts.map(times)).toEqual([[[20, 28]], [[20, 30]], PERIODS]);
     expect(verdicts[2].periods[1].worst).toBe('3');
+    expect(periodLines(verdicts[2], 2)[1]).toMatch(/: the worst value was 3$/);
   });
 
   test('has a lane for writes and one for queries without any assertion', async () => {
