@@ -55,10 +55,11 @@ test('a member that finds only itself says so, and warns if that does not change
   expect(messages()).toEqual([
     'reached members at startup',
     'no other members yet',
+    'waiting to join',
     'this member is not ready yet',
+    'still no other members; if some run, check the addresses to join',
+    'the wait to join is over',
   ]);
-  await world.runtime.runFor(15_000);
-  expect(messages()).toContainEqual(expect.stringContaining('check the addresses to join'));
 });
 
 test('two members can have one name, and still have their own ids', async () => {

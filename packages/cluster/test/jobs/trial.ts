@@ -127,7 +127,7 @@ export async function tryGracefulChanges(seed: number, discovery: Discovery): Pr
   };
   const pause = (): Promise<void> => fleet.wait(random.float() < 0.5 ? 0 : random.float() * 2);
 
-  await fleet.start(trial.between(2, 5));
+  await fleet.coldStart(trial.between(2, 5));
   await fleet.wait(7);
   const from = fleet.unixMs;
   for (let step = 0; step < 4; step++) {

@@ -41,7 +41,7 @@ export async function serveSessionsThroughHangs(seed: number, isVaried = true) {
     ready.map(({ host, isPaused }) => ({ host, isFrozen: isPaused })),
   );
   traffic.isStrict = true;
-  await fleet.start(2 + random.int(3));
+  await fleet.coldStart(2 + random.int(3));
   void traffic.run(() => true);
   await fleet.wait(4);
   await new Changes(fleet, random)[draw('hangs', 'longBlocks')]((process) =>

@@ -82,7 +82,7 @@ export async function tryLocks(seed: number, hasFaults: boolean) {
   ];
   const changes = hasFaults ? [...graceful, ...faults, ...faults] : graceful;
 
-  await fleet.start(2 + random.int(3));
+  await fleet.coldStart(2 + random.int(3));
   await fleet.wait(5);
   for (let step = 0; step < 5; step++) {
     await pick(random, changes)();

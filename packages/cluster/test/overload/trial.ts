@@ -55,7 +55,7 @@ export class SpikeTrial {
   async run(): Promise<this> {
     const { replicas, busy, turnMs } = this.#spike;
     const fleet = this.#fleet;
-    const [publisher] = await fleet.start(replicas);
+    const [publisher] = await fleet.coldStart(replicas);
     await fleet.wait(6);
     const visits = [this.#runJob('long', 45)];
     let id = 0;

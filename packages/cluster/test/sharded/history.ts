@@ -94,7 +94,7 @@ export async function tryHistory(seed: number) {
     () => driver.block([any()], { times: 6, gapS: 0.05 }),
   ];
 
-  await fleet.start(2 + random.int(3));
+  await fleet.coldStart(2 + random.int(3));
   await fleet.wait(3);
   for (let count = 0; count < 5; count++) {
     await pick(random, changes)();

@@ -78,6 +78,13 @@ export class Fleet {
     return this.runtime.settle(this.launch(hosts));
   }
 
+  /** Starts a new cluster, and lets time pass until its members are ready. */
+  async coldStart(count: number): Promise<Process[]> {
+    const started = await this.start(count);
+    await this.runtime.settle(Promise.all(started.map(({ cluster }) => cluster.ready())));
+    return started;
+  }
+
   /** As {@link start}, but it lets no time pass. */
   launch(hosts: number | readonly string[]): Promise<Process[]> {
     const places =

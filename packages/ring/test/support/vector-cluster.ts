@@ -49,6 +49,7 @@ export function vectorCluster(seed = 1, options = {}) {
   /** Adds members, and waits until the gossip about their joins is over. */
   async function grow(count, given) {
     for (let at = 0; at < count; at++) await add(given);
+    await runtime.settle(Promise.all(all.slice(-count).map(({ kv }) => kv.ready())));
     await runtime.runFor(15_000);
   }
 
