@@ -16,6 +16,7 @@ export class LawBroken extends TypeError {
   }
 }
 
+/** Options of {@link mergeLaws}. */
 export interface MergeLawsOptions<T> {
   /** Serialises a value. Equal values must give the same string, whatever the order of their items. */
   readonly show: (value: T) => string;

@@ -121,7 +121,7 @@ export interface RecordingLogger extends Logger {
   readonly lines: readonly LogLine[];
 }
 
-/** @param capacity how many lines it keeps. */
+/** A logger for tests that keeps its last `capacity` lines in memory. */
 export function recordingLogger(capacity = 10_000): RecordingLogger {
   const lines: LogLine[] = [];
   const keep = (level: LogLine['level'], fields: object, message: string): void => {

@@ -50,6 +50,7 @@ export class InMemoryStore {
   }
 }
 
+/** Options of {@link inMemoryKv}. */
 export interface InMemoryKvOptions {
   /** Clients over one store see each other's writes. Default: a new store. */
   readonly store?: InMemoryStore;

@@ -9,6 +9,7 @@ import type { KvClient } from './client.ts';
 type Operation = 'GET' | 'CAS' | 'List' | 'Delete' | 'WatchKey' | 'WatchPrefix';
 type Durations = Histogram<'operation' | 'status_code' | 'type' | 'role'>;
 
+/** Options of {@link meteredKv}. */
 export interface MeteredKvOptions {
   /** Where to register `kv_request_duration_seconds`. Add the label `kv_name` with `withMetricPrefix` of @ml/metrics. */
   readonly metrics: Registerer | PromRegistry;

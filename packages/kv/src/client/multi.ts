@@ -12,6 +12,7 @@ export interface MultiKvStore<T> {
   readonly client: KvClient<T>;
 }
 
+/** Options of {@link multiKv}. */
 export interface MultiKvOptions<T> {
   readonly primary: MultiKvStore<T>;
   readonly secondary: MultiKvStore<T>;
@@ -40,7 +41,11 @@ export interface MultiKv<T> extends KvClient<T> {
 
 const DEFAULT_MIRROR_TIMEOUT_MS = 2000;
 
-/** @throws {KvOptionsError} when the name of a store is empty or `multi`, or both names are the same */
+/**
+ * A client over two stores, for a migration: it uses the primary and can mirror writes to the other.
+ *
+ * @throws {KvOptionsError} when the name of a store is empty or `multi`, or both names are the same
+ */
 export function multiKv<T>(options: MultiKvOptions<T>): MultiKv<T> {
   checkOptions('multiKv', options, {
     primary: true,

@@ -14,6 +14,7 @@ export function checkSize(codecId: string, bytes: Uint8Array, maxBytes: number):
   throw new CodecError(codecId, `the value takes ${bytes.length} bytes; the limit is ${maxBytes}`);
 }
 
+/** Options of {@link protobufCodec}. */
 export interface ProtobufCodecOptions<T> {
   readonly id: string;
   /** Encodes a value as a protobuf message. */

@@ -10,6 +10,7 @@ const MAX_EVENTS = 100;
 const DEFAULT_TIMEOUTS = 10;
 const DEFAULT_MAX_SHARE = 1 / 3;
 
+/** Options of {@link createAutoForget}. */
 export interface AutoForgetOptions {
   /** This instance, which is never forgotten. */
   readonly instanceId: string;

@@ -8,6 +8,7 @@ import { KeyFollower } from '../reader/follow-key.ts';
 import { PartitionRingDesc } from './desc.ts';
 import { PartitionRing } from './partition-ring.ts';
 
+/** Options of {@link followPartitionRing}. */
 export interface FollowPartitionRingOptions {
   /** Names the ring in logs and in the `name` label of its metrics. */
   readonly name: string;
