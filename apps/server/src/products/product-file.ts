@@ -29,7 +29,7 @@ export function unwrap(text: string): string {
 }
 
 /** Tempo repeats the request in its first line. Templates often end in a separator, and the products read only the first document. */
-export function firstDocument(given: string): string {
+function firstDocument(given: string): string {
   const text = given.replace(/^GET \/status\/config.*/, '');
   const trimmed = text.trimEnd();
   return trimmed.endsWith('\n---') ? trimmed.slice(0, -'---'.length) : text;
