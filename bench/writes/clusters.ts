@@ -88,6 +88,7 @@ export async function etcd(isDurable: boolean): Promise<Cluster> {
       `--listen-peer-urls=${peer}`,
       `--initial-advertise-peer-urls=${peer}`,
       `--initial-cluster=${members.map((one) => `${one.name}=${one.peer}`)}`,
+      '--logger=zap',
       '--log-level=fatal',
       `--unsafe-no-fsync=${!isDurable}`,
     ]),

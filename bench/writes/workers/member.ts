@@ -1,4 +1,5 @@
 import { setImmediate, setTimeout } from 'node:timers/promises';
+import { gossipPresets } from '@ml/gossip';
 import type { MemberlistKv } from '@ml/kv';
 import { joinKv } from '@ml/kv/node';
 import { keyOf, VALUES, valueAt } from '../data.ts';
@@ -7,13 +8,19 @@ import { keyOf, VALUES, valueAt } from '../data.ts';
 const WRITERS = 128;
 const STRIDE = 7919;
 const SECRET = '6f1d0c7be2a94c58a3b07d91e45f28c6';
+/** Both limits go by the clock. On a busy machine they would drop work, which would then not be measured. */
+const PATIENT = {
+  streamTimeoutMs: 30_000,
+  limits: { ...gossipPresets.dskit.limits, cpuPercentPerAddress: 100 },
+};
 
 let kv: MemberlistKv;
 let revision = 0;
 
 /** Returns the member's address. */
 export async function start(host: string, valuesFile: string, join?: string): Promise<string> {
-  kv = await joinKv({ host, port: 0, valuesFile, secret: SECRET, ...(join && { join }) });
+  const options = { host, port: 0, valuesFile, secret: SECRET, gossip: PATIENT };
+  kv = await joinKv({ ...options, ...(join && { join }) });
   await kv.ready();
   return kv.identity.addr;
 }
