@@ -18,7 +18,7 @@ async function shop(count, options = {}) {
     };
   };
   const fleet = new Fleet({ once: () => undefined, onStart });
-  const all = await fleet.start(count);
+  const all = await fleet.coldStart(count);
   await fleet.wait(3);
   const settle = (promise) => fleet.runtime.settle(promise, { limitMs: 200_000 });
   return {

@@ -17,7 +17,7 @@ async function filled(hosts, options = {}, more = {}) {
     ...more,
   });
   firewall.runtime = fleet.runtime;
-  const old = await fleet.start(hosts);
+  const old = await fleet.coldStart(hosts);
   const mapOf = (process) => process.cluster.shardedMap('keys');
   const forAll = (process, call) =>
     fleet.runtime.settle(Promise.all(KEYS.map((key) => call(mapOf(process), key))));

@@ -79,8 +79,8 @@ export class Fleet {
   }
 
   /** Starts a new cluster, and lets time pass until its members are ready. */
-  async coldStart(count: number): Promise<Process[]> {
-    const started = await this.start(count);
+  async coldStart(hosts: number | readonly string[]): Promise<Process[]> {
+    const started = await this.start(hosts);
     await this.runtime.settle(Promise.all(started.map(({ cluster }) => cluster.ready())));
     return started;
   }
