@@ -21,7 +21,7 @@ const SERVICE_MS = 20_000;
 const BREAKS: Record<string, { error: string; edit: [from: string, to: string] }> = {};
 
 /** Imports a package from npm that no workspace has. tools/try-packages.ts installs that, and runs today's copy. */
-const NEEDS_NPM = 'docs/guides/assemble.md:169';
+const NEEDS_NPM = 'docs/guides/assemble.md:170';
 
 const release = await builtRelease(PREVIOUS_RELEASE);
 const project = mkdtempSync(join(tmpdir(), 'manual-'));
