@@ -16,7 +16,7 @@ timeline:
     for: 30s
 assert:
   - live nodes == 0 at 80s
-  - ready nodes == 0 at 95s
+  - ready nodes == 0 at 112s
   - members == 5 on all nodes within 90s after heal
   - ready nodes == 5 within 2m after heal
   - instances == 5 on all nodes

@@ -81,7 +81,7 @@ ingester: { lifecycler: { tokens_file_path: /SECRET, final_sleep: 0s } }`);
     const { out } = await init(`pyroscopedb: {}\nmemberlist: { ${slow} }`);
     const { verdicts, remedies } = await runScenario(readScenario('s', out));
     expect(verdicts[0]).toMatchObject({
-      text: 'oldest heartbeat age < 20s between 30s and 1m59s',
+      text: 'oldest heartbeat age < 20s between 1m and 1m59s',
       held: false,
     });
     expect(remedies[0].fix).toMatch(/extraArgs.*--set memberlist.gossip_interval=200ms/);

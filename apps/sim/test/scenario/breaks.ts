@@ -131,7 +131,7 @@ export const BREAKS: readonly Break[] = [
   {
     scenario: 'whole-cluster-restart',
     set: ['ring.min_ready_duration=0s'],
-    fails: 'ready nodes == 0 at 95s',
+    fails: 'ready nodes == 0 at 112s',
   },
   {
     scenario: 'wrong-port-in-dns',

@@ -19,8 +19,8 @@ const MINUTE_MS = 60_000;
 const MAX_ROLLED = 6;
 /** What a pod's restart takes besides its configured waits: the leave, the join and the pause. */
 const RESTART_MS = 15_000;
-/** The pods have started and registered by then. */
-const STARTED_MS = 30_000;
+/** The pods have registered by then, and even Tempo's slow default gossip has spread their first heartbeats. */
+const STARTED_MS = 60_000;
 /** Its settings are those of each pod, which one configuration does not show. */
 const ZONE_ROUTING = 'memberlist.zone_aware_routing.enabled';
 
