@@ -15,6 +15,7 @@ async function started(cluster: SimCluster, ids: readonly string[]) {
 
 test.each([
   ['web-0 web-1 web-2', 'leaves', 5000],
+  ['web-0 web-1 web-2', 'leaves', 240_000],
   ['web-0 web-1 web-2', 'crashes', 30_000],
   ['web-0 web-1 web-2', 'crashes', 240_000],
   ['red green blue', 'leaves', 5000],
