@@ -14,6 +14,8 @@ const RENEWAL_SHARE = 1 / 2;
  * the heartbeats of an instance that was only cut off, and against a forget that is still on its way here.
  */
 const BACKDATE_SHARE = 1 / 5;
+/** A node whose clock is further ahead of half of the ring renews nothing: its tombstones would win against heartbeats. */
+const MAX_CLOCK_LEAD_MS = 30_000;
 
 /**
  * Renews the tombstones of the crashed instances that are missing, so that a node that starts later misses them too. A
@@ -25,7 +27,7 @@ export async function keepCrashTombstones(
   ring: RingWatch,
   timeoutMs: number,
 ): Promise<void> {
-  const due = (): readonly InstanceDesc[] => dueTombstones(kv, ring, timeoutMs);
+  const due = (): readonly InstanceDesc[] => dueTombstones(kv, ring, timeoutMs || Infinity);
   if (kv.state.type !== 'running' || kv.waitingFor !== undefined || due().length === 0) return;
   await kv.client(ringCodec).cas(ring.key, (desc = RingDesc.empty) => {
     const tombstones = due();
@@ -35,11 +37,15 @@ export async function keepCrashTombstones(
 
 function dueTombstones(
   kv: MemberlistKv,
-  { key, departures, stored: seen }: RingWatch,
+  { key, departures, heartbeats, stored: seen }: RingWatch,
   timeoutMs: number,
 ): readonly InstanceDesc[] {
-  const crashes = departures.missing.filter(({ crashedUnixMs }) => crashedUnixMs !== undefined);
+  const crashes = departures.missing.filter(({ isMarkedCrash }) => isMarkedCrash);
   if (crashes.length === 0) return [];
+  const behind = seen.instances.filter(
+    ({ id }) => heartbeats.clockLeadMsOver(id) > MAX_CLOCK_LEAD_MS,
+  );
+  if (2 * behind.length >= seen.size) return [];
   const stored = storedRing(kv, key);
   const unixMs = kv.runtime.clock.unixMs();
   const unreplacedUnixS = seen.instances.reduce(
@@ -51,8 +57,7 @@ function dueTombstones(
     const former = stored.get(id);
     if (former !== undefined) {
       if (!former.isLeft || former.addr === FORGOTTEN_ADDR) return [];
-      const isOld =
-        timeoutMs > 0 && unixMs - former.heartbeatUnixS * 1000 > RENEWAL_SHARE * timeoutMs;
+      const isOld = unixMs - former.heartbeatUnixS * 1000 > RENEWAL_SHARE * timeoutMs;
       if (!isOld && unreplacedUnixS <= Math.max(crashedUnixS, unreplacedUnixSOf(former))) return [];
     }
     const backdatedUnixS = Math.floor((unixMs - BACKDATE_SHARE * timeoutMs) / 1000);

@@ -13,6 +13,8 @@ export interface Departure {
   readonly unixMs: number;
   /** Its last heartbeat, if it fell silent and others removed its entry. Undefined if it left gracefully. */
   readonly crashedUnixMs: number | undefined;
+  /** Whether its tombstone says that it crashed. Only our own members write such tombstones. */
+  readonly isMarkedCrash: boolean;
 }
 
 /** A change in the wait for a crashed instance that has not returned. */
@@ -101,15 +103,15 @@ export class Departures {
       }
       if (old === undefined) {
         if (this.#lastHeartbeatOf(entry.id) === undefined) this.#arrive(entry, 0);
-        this.#depart(entry, Math.min(unixMs, entry.heartbeatUnixS * 1000), crashedUnixSOf(entry));
-      } else if (!old.isLeft) this.#depart(old, unixMs, crashedUnixSOf(entry) ?? silentSince(old));
+        this.#depart(entry, Math.min(unixMs, entry.heartbeatUnixS * 1000), entry);
+      } else if (!old.isLeft) this.#depart(old, unixMs, entry, silentSince(old));
       if (entry.addr === FORGOTTEN_ADDR) this.#forget(entry.id);
       else this.#confirm(entry.id, unreplacedUnixSOf(entry) * 1000);
     }
     // Without a tombstone: the key was deleted, or this node was cut off for longer than tombstones last.
     for (const [at, old] of before.instances.entries()) {
       if (stored.instances[at] !== old && !old.isLeft && !stored.has(old.id))
-        this.#depart(old, unixMs, silentSince(old));
+        this.#depart(old, unixMs, undefined, silentSince(old));
     }
     if (this.#hasChanged) this.#match(unixMs);
   }
@@ -127,10 +129,17 @@ export class Departures {
     this.#starts.set(id, { name: id, startedUnixMs: registeredUnixS * 1000 || seenUnixMs });
   }
 
-  #depart(instance: InstanceDesc, unixMs: number, crashedUnixS: number | undefined): void {
+  #depart(
+    instance: InstanceDesc,
+    unixMs: number,
+    tombstone: InstanceDesc | undefined,
+    silentSinceUnixS?: number,
+  ): void {
     const { id, zone, addr, registeredUnixS, heartbeatUnixS } = instance;
     this.#hasChanged = true;
     if (this.#lastHeartbeatOf(id) !== undefined) return;
+    const markedUnixS = tombstone && crashedUnixSOf(tombstone);
+    const crashedUnixS = markedUnixS ?? silentSinceUnixS;
     const crashedUnixMs =
       crashedUnixS === undefined ? undefined : Math.min(unixMs, crashedUnixS * 1000);
     this.#gone.set(id, {
@@ -139,6 +148,7 @@ export class Departures {
       addr,
       unixMs,
       crashedUnixMs,
+      isMarkedCrash: markedUnixS !== undefined,
       heartbeatUnixS,
       name: id,
       startedUnixMs: this.#starts.get(id)?.startedUnixMs || registeredUnixS * 1000,

@@ -1,6 +1,8 @@
 import { ringCodec } from '@ml/ring';
 import { forgetInstance } from '@ml/ring/lifecycle';
+import { InstanceDesc, RingDesc } from '@ml/ring/model';
 import { expect, test } from 'vitest';
+import { storedRing } from '../../src/watch/rings.ts';
 import { troubleOver } from '../../web/model/journal.ts';
 import { verdictOf } from '../../web/model/verdict.ts';
 import { SimCluster } from '../support/cluster.ts';
@@ -15,8 +17,8 @@ async function servers(
   memberlist: object = { nodeName: 'vm', randomizeNodeName: true },
 ) {
   const cluster = new SimCluster();
-  const start = async (id: string) => {
-    const server = cluster.add(id, { config: { memberlist } });
+  const start = async (id: string, clockSkewMs = 0) => {
+    const server = cluster.add(id, { config: { memberlist }, clockSkewMs });
     await cluster.during(server.start());
     await cluster.runtime.runFor(35_000);
     return server;
@@ -104,7 +106,7 @@ test('a rollout that kills the old pod after the new one has started ends health
   expect((await verdict()).word).toBe('Healthy');
 });
 
-test.each([['s-3', 's-2', 's-1', 's-0'], [...'dcba'], [...'cba']])(
+test.each([['s-3', 's-2', 's-1', 's-0'], [...'dcba']])(
   'the scale-down of %s ends healthy, and the gate opens unless its caller has been waiting',
   async (...ids) => {
     const { all, app, get, stop, wait, verdict } = await servers(ids);
@@ -123,6 +125,22 @@ test.each([['s-3', 's-2', 's-1', 's-0'], [...'dcba'], [...'cba']])(
     expect((await get(again)).status).toBe(409);
   },
 );
+
+test('the gate keeps a majority for the third of three servers, which may be slow to return', async () => {
+  const { cluster, all, app, get, stop, wait, verdict } = await servers([...'cba']);
+  await wait(2);
+  await stop(all[0]);
+  await wait(3.1);
+  expect((await verdict()).word).toBe('Healthy');
+  expect(await get('safe-to-restart?target=b')).toMatchObject({
+    status: 409,
+    detail: expect.stringContaining("majority of a key's replicas"),
+  });
+  expect((await run(app, 'ring show')).text).toContain('run ml-server ring forget');
+  await cluster.during(run(app, 'ring forget c'));
+  await wait(0.1);
+  expect(await get('safe-to-restart?target=b')).toMatchObject({ ids: ['b'] });
+});
 
 test('two of three servers are healthy once the third is forgotten', async () => {
   const { cluster, all, app, kill, wait, verdict } = await servers([...'abc']);
@@ -180,6 +198,54 @@ test('renewed tombstones remove no instance when a long partition heals', async 
     expect(all.map(({ desc, config }) => desc.has(config.ring.instanceId))).not.toContain(false);
   }
   expect(await get('cluster')).toMatchObject({ healthy: 4, issues: [] });
+});
+
+test('a server whose clock is ahead dates no tombstone into the future', async () => {
+  const { cluster, all, kill, start, wait } = await servers(['s-0', 's-1', 's-2']);
+  kill(all[0]);
+  await wait(4);
+  await start('s-3', 4 * MINUTE_MS);
+  await wait(6);
+  const tombstone = storedRing(all[1].kv, all[1].watch.ring().key).get('s-0');
+  expect(tombstone.heartbeatUnixS).toBeLessThan(cluster.runtime.clock.unixMs() / 1000);
+});
+
+test.each([
+  ['a member', { config: { ring: { key: 'go', joinForeign: true } } }],
+  [
+    'the console',
+    {
+      config: { ring: { key: 'go', mode: 'observer' } },
+      knowledge: { explicit: new Set(), showsWorkers: true },
+    },
+  ],
+])("%s renews no tombstone that another program's ring has written", async (_, options) => {
+  await using cluster = new SimCluster();
+  const [program, ours] = [
+    cluster.add('program', { config: { ring: { key: 'other' } } }),
+    cluster.add('ours', options),
+  ];
+  await cluster.start();
+  const key = 'collectors/go';
+  const write = (change) => cluster.during(program.kv.client(ringCodec).cas(key, change));
+  const beat = (id: string) =>
+    write((desc = RingDesc.empty) => {
+      const heartbeatUnixS = Math.floor(cluster.runtime.clock.unixMs() / 1000);
+      return desc.set(InstanceDesc.of({ id, addr: `${id}:9095`, heartbeatUnixS }));
+    });
+  const pass = async (minutes: number) => {
+    for (let step = 0; step < 4 * minutes; step++) {
+      await beat('go-1');
+      await cluster.runtime.runFor(15_000);
+    }
+  };
+  await beat('go-0');
+  await pass(3);
+  await write((desc) => RingDesc.of(desc.instances.filter(({ id }) => id !== 'go-0')));
+  await pass(7);
+  const { missing } = ours.watch.rings.find((ring) => ring.key === key).departures;
+  expect(missing).toMatchObject([{ id: 'go-0', crashedUnixMs: expect.any(Number) }]);
+  expect(storedRing(program.kv, key).has('go-0')).toBe(false);
 });
 
 test('the journal names a member by its instance, and counts it once', async () => {
