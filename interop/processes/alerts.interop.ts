@@ -342,6 +342,29 @@ async function sidecars(cluster: SimCluster, server: { readonly allowEmptyRing?:
   return { cluster, targets, roll, fail };
 }
 
+test.for([
+  { gapMs: 0, bootMs: 0 },
+  { gapMs: 0, bootMs: 60_000 },
+  { gapMs: 45_000, bootMs: 30_000 },
+])(
+  'no alert fires at a first deploy: pods start $gapMs ms apart, and serve after $bootMs ms',
+  async ({ gapMs, bootMs }) => {
+    await using cluster = new SimCluster();
+    const { runtime } = cluster;
+    const targets: Setup['targets'] = new Map();
+    for (const [at, name] of ['a', 'b', 'c'].entries()) {
+      runtime.timers.after(at * gapMs, () => {
+        const config = { ...CONFIG, healthCheck: { url: 'tcp://web:80' } };
+        const node = cluster.add(name, { config });
+        const probe = async () => (runtime.now < at * gapMs + bootMs ? 'status 500' : undefined);
+        targets.set(name, node);
+        void node.member.start({ address: { host: node.ip, port: 80 }, probe });
+      });
+    }
+    await expectAlerts([], { cluster, targets }, () => {});
+  },
+);
+
 test('no alert fires during a rollout of sidecars', async () => {
   await using cluster = new SimCluster();
   const service = await sidecars(cluster);
