@@ -57,17 +57,16 @@ export default defineConfig({
     ],
     ...(host === undefined ? {} : { socialLinks: [{ icon: 'git', link: host }] }),
     sidebar: [
-      section('Start', 'docs', 'README concepts guides/workers guides/troubleshooting'),
-      section('Rings and the store', 'docs/guides', 'assemble tasks replicate codecs'),
       section(
-        'Your service',
-        'docs/guides',
-        'install tutorial develop-and-test production service-mesh redis jobs locks shared-state persistence postgres sharded-maps rate-limits-and-caches messages socket-io route-requests',
+        'Start',
+        'docs',
+        'README concepts guides/install guides/workers guides/troubleshooting',
       ),
+      section('Rings and the store', 'docs/guides', 'assemble tasks replicate codecs'),
       section(
         'Operate',
         'docs/guides',
-        'observe observe-pyroscope console restart operate kubernetes sidecar configure-memberlist runbooks',
+        'observe observe-pyroscope console restart operate kubernetes sidecar configure-memberlist service-mesh runbooks',
       ),
       section(
         'Simulate',
@@ -75,6 +74,14 @@ export default defineConfig({
         'guides/test-your-program guides/write-a-scenario guides/tuning scenarios/README',
       ),
       section('Reference', 'docs/reference'),
+      {
+        ...section(
+          '@ml/cluster',
+          'docs/cluster',
+          'tutorial develop-and-test production redis jobs locks shared-state persistence postgres sharded-maps rate-limits-and-caches messages socket-io route-requests',
+        ),
+        collapsed: true,
+      },
       {
         ...section(
           'Examples',
@@ -94,7 +101,8 @@ export default defineConfig({
         items: packages.map((name) => ({ text: `@ml/${name}`, link: `/docs/api/${name}` })),
       },
       { ...section('Design', 'docs/design'), collapsed: true },
-      { ...section('Compatibility', 'docs/compat'), collapsed: true },
+      { ...section('Design of @ml/cluster', 'docs/cluster/design'), collapsed: true },
+      { ...section('Compatibility', 'docs/design/compat'), collapsed: true },
       { ...section('Benchmarks', 'bench/results'), collapsed: true },
     ],
   },

@@ -55,6 +55,6 @@ export function isTriedAsPublished(page: string, { language, code }: CodeBlock):
   // Their other blocks are excerpts, which import nothing.
   if (TYPED_GUIDES.test(page)) return code.startsWith('import ');
   // Elsewhere only complete programs that stay on loopback.
-  const isGuide = /^(README|docs\/guides\/[^/]+)\.md$/.test(page);
+  const isGuide = /^(README|docs\/(guides|cluster)\/[^/]+)\.md$/.test(page);
   return isGuide && /^import \{ joinCluster \}.*host: '127/s.test(code);
 }

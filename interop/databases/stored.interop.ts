@@ -30,7 +30,7 @@ const read = (page: string) => readFileSync(join(REPOSITORY_DIR, 'docs', page), 
 /** The block of the guide that follows these words. */
 function commandsAfter(words: string): string {
   const [, commands] =
-    /```sh\n(.*?)```/s.exec(read('guides/persistence.md').split(words)[1] ?? '') ?? [];
+    /```sh\n(.*?)```/s.exec(read('cluster/persistence.md').split(words)[1] ?? '') ?? [];
   return commands ?? expect.fail(`the guide has no commands after "${words}"`);
 }
 

@@ -36,7 +36,7 @@ interface Comparison {
   readonly answers: () => readonly string[];
   /** The key of each line, if lines are about keys. */
   readonly keys?: readonly number[];
-  /** Says which fact of docs/compat/ring.md explains that we answer `ours` where the reference says `theirs`. */
+  /** Says which fact of docs/design/compat/ring.md explains that we answer `ours` where the reference says `theirs`. */
   readonly explain?: (ours: string, theirs: string) => string | undefined;
 }
 

@@ -9,7 +9,7 @@ import { eventually } from '../harness/eventually.ts';
 import { newBuildFolder, REPOSITORY_DIR } from '../harness/paths.ts';
 import { Terminals } from '../harness/terminals.ts';
 
-const tutorial = readFileSync(join(REPOSITORY_DIR, 'docs/guides/tutorial.md'), 'utf8');
+const tutorial = readFileSync(join(REPOSITORY_DIR, 'docs/cluster/tutorial.md'), 'utf8');
 const blocks = (language: string) => codeBlocks(tutorial).filter((b) => b.language === language);
 const [, starts = [], booking = [], asking = [], run = [], runTest = [], ...unrun] =
   blocks('sh').map(linesOf);

@@ -27,7 +27,15 @@ const WORKSPACES = [...['packages', 'apps', 'examples'].flatMap(list), 'interop'
 );
 const PAGES = [
   ...readdirSync(root),
-  ...['docs', 'docs/guides', 'docs/reference', 'docs/design', 'docs/compat'].flatMap(list),
+  ...[
+    '',
+    '/guides',
+    '/reference',
+    '/design',
+    '/design/compat',
+    '/cluster',
+    '/cluster/design',
+  ].flatMap((folder) => list(`docs${folder}`)),
   ...[...WORKSPACES, 'examples'].map((folder) => `${folder}/README.md`),
 ].filter((path) => path.endsWith('.md') && exists(path));
 
@@ -50,8 +58,8 @@ const RUN_BY_A_TEST: readonly (readonly [page: RegExp, languages: string, test: 
     'interop/manual/simulated-program.interop.ts',
   ],
   [/^docs\/guides\/sidecar\.md$/, 'sh', 'interop/manual/sidecar.interop.ts'],
-  [/^docs\/guides\/persistence\.md$/, 'sh', 'interop/databases/stored.interop.ts'],
-  [/^docs\/guides\/tutorial\.md$/, 'js sh text', 'interop/manual/tutorial.interop.ts'],
+  [/^docs\/cluster\/persistence\.md$/, 'sh', 'interop/databases/stored.interop.ts'],
+  [/^docs\/cluster\/tutorial\.md$/, 'js sh text', 'interop/manual/tutorial.interop.ts'],
   [/^docs\/guides\/workers\.md$/, 'js sh', 'interop/manual/workers.interop.ts'],
   [/^docs\/guides\/write-a-scenario\.md$/, 'yaml', 'interop/simulated/manual/guide.simulation.ts'],
   [
@@ -160,7 +168,7 @@ function check(page: string, block: CodeBlock): void {
     pages.test(page) && languages.split(' ').includes(language) && exists(test);
   if (RUN_BY_A_TEST.some(isRun)) return;
   // A diagram.
-  if (language === '' && page.startsWith('docs/design/')) return;
+  if (language === '' && page.includes('/design/')) return;
   if (language === 'sh') {
     for (const command of linesOf(block)) checkCommand(page, command.trim());
   } else if (!PROGRAMS.some((program) => isExcerpt(code, program))) {

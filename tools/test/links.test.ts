@@ -52,7 +52,7 @@ test('each link to a heading of the manual finds it', () => {
 });
 
 test('the index lists every guide and reference page', () => {
-  const pages = FILES.filter((path) => /^docs\/(guides|reference)\/.*\.md$/.test(path));
+  const pages = FILES.filter((path) => /^docs\/(guides|cluster|reference)\/[^/]*\.md$/.test(path));
   const index = read('docs/README.md');
   expect(pages).toContain('docs/guides/assemble.md');
   expect(pages.filter((page) => !index.includes(`](${page.slice('docs/'.length)})`))).toEqual([]);

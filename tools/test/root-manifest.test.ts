@@ -25,7 +25,7 @@ test('every package has the version of the root, and its changelog begins with i
 });
 
 test('image tags and tarball names give the version', () => {
-  const files = ['deploy', 'docs/guides']
+  const files = ['deploy', 'docs/guides', 'docs/cluster']
     .flatMap((folder) => readdirSync(join(ROOT, folder), { recursive: true, withFileTypes: true }))
     .filter((entry) => entry.isFile())
     .map((entry) => join(entry.parentPath, entry.name));

@@ -12,7 +12,7 @@ export interface JobsCoreOptions extends ConsensusOptions {
   readonly leaseMs: number;
 }
 
-/** The table of runs as the replicated state of a consensus group: see docs/design/jobs.md. */
+/** The table of runs as the replicated state of a consensus group: see docs/cluster/design/jobs.md. */
 export class JobsCore implements Application {
   readonly consensus: Consensus;
   readonly #leaseMs: number;

@@ -11,7 +11,7 @@ export interface LocksCoreOptions extends ConsensusOptions {
   readonly leaseMs: number;
 }
 
-/** The table of locks as the replicated state of a consensus group: see docs/design/locks.md. */
+/** The table of locks as the replicated state of a consensus group: see docs/cluster/design/locks.md. */
 export class LocksCore implements Application {
   readonly consensus: Consensus;
   readonly #options: LocksCoreOptions;

@@ -5,7 +5,7 @@ const DRIFT_SHARE = 0.05;
 
 /**
  * The holder's side of a quorum read lease. A read that starts before {@link validUntil} finds every write that has completed.
- * docs/design/maps.md has the argument.
+ * docs/cluster/design/maps.md has the argument.
  */
 export class ReadLease {
   /** The latest view. */

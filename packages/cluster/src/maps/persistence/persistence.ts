@@ -24,7 +24,7 @@ const VOID_LIMIT_MS = 2000;
 const STOP_LIMIT_MS = 2000;
 const MAX_LAG_MS = 5000;
 
-/** Treats a database as one more replica of the maps. See docs/design/persistence.md. */
+/** Treats a database as one more replica of the maps. See docs/cluster/design/persistence.md. */
 export class Persistence {
   readonly guard: LineageGuard;
   readonly #parts: Parts;
