@@ -81,6 +81,8 @@ export class Replication {
     } catch (cause) {
       if (!signal.aborted || options.signal?.aborted) throw cause;
       const late = this.#awaited(confirmed).map(({ name }) => name);
+      // The last of them was declared dead during an exchange.
+      if (late.length === 0) return;
       const who =
         late.slice(0, MAX_NAMED).join(', ') + (late.length > MAX_NAMED ? ' and others' : '');
       throw new TimeoutError(`the write stands, but its replication to ${who}`, limitMs);
@@ -123,11 +125,17 @@ export class Replication {
     if (pair === undefined || memberlist === undefined) return false;
     const unconfirmed = new Unconfirmed([[key, entry]], store, 'items');
     const request = encodeDigestMessage({ wanted: [key], items, pairs: joinPairs([pair]) });
+    const isKnown = (name: string): boolean => {
+      const state = memberlist.member(name)?.state;
+      return state === 'alive' || state === 'suspect';
+    };
     const isShown = async (): Promise<boolean> => {
       const answer = await memberlist.pullState(peer, { request });
       // A member that is still joining answers with nothing.
       if (!isSyncMessage(answer)) return false;
-      const { pairs } = decodeDigestMessage(answer);
+      const { pairs, newcomers } = decodeDigestMessage(answer);
+      // A newcomer may have copied the peer's values before this write, so the wait must not end before it is known here.
+      if (!newcomers.every(isKnown)) return false;
       return (await inTurns(runtime, unconfirmed.confirm(pairs, runtime.clock.unixMs()))) === 0;
     };
     try {

@@ -24,14 +24,18 @@ const PEERS_PER_TURN = 64;
  */
 export class Announcer implements Disposable {
   readonly #runtime: Pick<Runtime, 'clock' | 'timers'>;
-  readonly #peers: SyncPeers;
+  readonly #peers: Pick<SyncPeers, 'capable'>;
   readonly #channel: SyncChannel;
   #recent: { readonly message: Uint8Array; readonly at: number }[] = [];
   /** The packets that wait for a later turn of the event loop, oldest first. */
   readonly #unsent: (readonly [Member, Uint8Array])[] = [];
   #nextTurn: Disposable | undefined;
 
-  constructor(runtime: Pick<Runtime, 'clock' | 'timers'>, peers: SyncPeers, channel: SyncChannel) {
+  constructor(
+    runtime: Pick<Runtime, 'clock' | 'timers'>,
+    peers: Pick<SyncPeers, 'capable'>,
+    channel: SyncChannel,
+  ) {
     this.#runtime = runtime;
     this.#peers = peers;
     this.#channel = channel;

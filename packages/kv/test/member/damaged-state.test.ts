@@ -1,6 +1,7 @@
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { joinPairs } from '../../src/codecs/full-state.ts';
 import { KvDelegate } from '../../src/member/delegate.ts';
+import { isSyncMessage } from '../../src/sync/messages.ts';
 import { fromHex } from '../support/bytes.ts';
 import { PORT, put, seen, TestCluster } from '../support/cluster.ts';
 
@@ -46,6 +47,15 @@ test('a whole state ends the wait also if the newcomer has not asked for it', as
   await cluster.settle(seed.kv.memberlist.join([`${newcomer.ip}:${PORT}`]));
   await cluster.runtime.runFor(100);
   expect(newcomer.kv.waitingFor).toBeUndefined();
+});
+
+test('a write that waits for its replicas is no whole state', async () => {
+  const { cluster, seed, newcomer } = await joinWith((state) =>
+    isSyncMessage(state) ? state : cutOff(state),
+  );
+  await cluster.settle(seed.kv.values().set('k', 1, { waitForReplicas: true }));
+  await cluster.runtime.runFor(6000);
+  expect(newcomer.kv.waitingFor).toMatch(/cannot be decoded/);
 });
 
 test('a key of a Go member that is not UTF-8 keeps no newcomer waiting', async () => {

@@ -59,6 +59,34 @@ test('among Go members, values that are renewed each second are never absent', a
   }
 });
 
+test('among Go members, a write reaches all members of 0.12.0 without their help', async () => {
+  const { cluster, stores } = await storesAmongGo();
+  const reached = new Set();
+  for (let at = 1; at <= 20; at++) {
+    const onMessage = (bytes) => {
+      if (Buffer.from(bytes).includes('plan')) reached.add(at);
+    };
+    const member = await createMemberlist({
+      name: `old-${at}`,
+      config: { ...gossipPresets.dskit, delegateVersions: { min: 0, max: 112, current: 0 } },
+      delegate: {
+        onMessage,
+        localMeta: () => new Uint8Array(0),
+        broadcasts: () => [],
+        localState: () => new Uint8Array(0),
+        mergeRemoteState: () => {},
+      },
+      runtime: cluster.runtime.node(`old-${at}`),
+      transport: cluster.network.transport({ host: `10.2.0.${at}`, port: PORT }),
+    });
+    await cluster.settle(member.join([stores[0].ip]));
+  }
+  await cluster.runtime.runFor(3000);
+  await stores[0].kv.values().set('plan', 1);
+  await cluster.runtime.runFor(1000);
+  expect(reached.size).toBe(20);
+});
+
 test.each([
   [3, 2, 'tcp', 0],
   [4, 12, 'tcp', 0.05],

@@ -82,6 +82,24 @@ test('a full state has the writes that were made while its parts were encoded', 
   expect(await kv.values().list()).toEqual(await first.kv.values().list());
 });
 
+test('a member without room for a part does not pass the replaced values on as deleted', async () => {
+  const { cluster, first } = await filled({ gossip });
+  const [behind] = await cluster.startMany(1, { more: { gossip } });
+  const capacity = { bytes: 1_300_000, keys: 10 };
+  const [full] = await cluster.startMany(1, { more: { gossip, maxBytes: 1_300_000, capacity } });
+  expect(await sizes(full)).toEqual([COUNT - 1, COUNT]);
+  for (let n = 1; n < COUNT; n++) await first.kv.values().set(`k${n}`, TEXT.repeat(3));
+  for (const [from, to] of [
+    [first, full],
+    [full, behind],
+  ]) {
+    await cluster.settle(to.kv.memberlist.pullState(from.kv.memberlist.self));
+    await cluster.runtime.runFor(100);
+  }
+  await expect(full.kv.values().list()).rejects.toHaveProperty('code', 'ML_KV_INCOMPLETE');
+  expect(await sizes(behind)).toEqual([COUNT - 1, COUNT]);
+});
+
 test('an observer keeps all parts through its audits', async () => {
   const { cluster } = await filled();
   const observer = cluster.prepare({ config: { join: ['10.0.0.1'] } });
@@ -136,7 +154,9 @@ test.each([3, 150, 400, 3000])(
       if (keys.delete(key)) await values.delete(key);
       else await values.set(key, keys.add(key).size);
     }
-    expect((await values.list()).map(({ key }) => key)).toEqual([...keys].sort((a, b) => (a < b ? -1 : 1)));
+    expect((await values.list()).map(({ key }) => key)).toEqual(
+      [...keys].sort((a, b) => (a < b ? -1 : 1)),
+    );
   },
 );
 

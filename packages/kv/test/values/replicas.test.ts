@@ -112,3 +112,29 @@ test('options that would have no effect are refused before the write', async () 
   await expect(nodes[0].kv.counter('c').add(1, WAIT)).rejects.toThrow('waitForReplicas');
   expect(await values.list()).toEqual([]);
 });
+
+test('a member that has just joined at another seed has the write too', async () => {
+  const cluster = new TestCluster();
+  const [, writer] = await cluster.startMany(2);
+  for (let round = 0; round < 5; round++) {
+    await cluster.runtime.runFor(1000);
+    const [{ kv }] = await cluster.startMany(1);
+    await cluster.settle(writer.kv.values().set('k', round, WAIT));
+    expect(await kv.values().get('k')).toBe(round);
+  }
+});
+
+test('the wait ends when a silent member is declared dead, even in the middle of an exchange', async () => {
+  const { cluster, nodes } = await started(3, { gossip: { streamTimeoutMs: 300_000 } });
+  const [writer, , silent] = nodes;
+  cluster.network.partition([nodes[0].ip, nodes[1].ip], [silent.ip]);
+  const { memberlist } = writer.kv;
+  while (memberlist.member(silent.kv.name)?.state !== 'suspect') await cluster.runtime.runFor(100);
+  const writes = [];
+  while (memberlist.member(silent.kv.name)?.state === 'suspect') {
+    const write = writer.kv.values().set('k', 1, { ...WAIT, timeoutMs: 500 });
+    writes.push(write.catch(({ message }) => message));
+    await cluster.runtime.runFor(200);
+  }
+  expect(await cluster.settle(writes.at(-1))).toBeUndefined();
+});
