@@ -53,6 +53,30 @@ test.each([0, 86_400_000, -86_400_000])(
   },
 );
 
+test.each([
+  { ofDeleter: -600_000, ofRestarted: 0 },
+  { ofDeleter: 0, ofRestarted: 600_000 },
+])('they also count if a member restarts from its file, with clocks off by %j', async (skewsMs) => {
+  const [biller, writer] = await cluster.startMany(2);
+  const withFile = { more: { valuesFile: memoryFile(), join: [biller.ip] } };
+  const old = await cluster.start(withFile);
+  const keys = keysOf(700);
+  for (const { kv } of [biller, writer]) for (const key of keys) await kv.counter(key).add(1);
+  await run(5000);
+  biller.virtual.setSkewMs(skewsMs.ofDeleter);
+  const cut = cluster.network.partition([biller.ip, old.ip], [writer.ip]);
+  for (const key of keys) await biller.kv.counter(key).delete();
+  for (const key of keys) await writer.kv.counter(key).add(2);
+  await run(5000);
+  await cluster.settle(old.kv.shutdown());
+  const restarted = cluster.prepare(withFile, old.ip);
+  restarted.virtual.setSkewMs(skewsMs.ofRestarted);
+  await cluster.settle(restarted.kv.start());
+  cut[Symbol.dispose]();
+  await run(70_000);
+  expect(await Promise.all([biller, writer, restarted].map(sumAt))).toEqual([1400, 1400, 1400]);
+});
+
 test('a burst of deletes reaches the other members within a second', async () => {
   const [a, b] = await cluster.startMany(2);
   for (const at of range(6000)) await a.kv.counter(`${at}`).add(1);
