@@ -70,7 +70,9 @@ export function ValueEditor({ name, texts }: ValueEditorProps): JSX.Element {
       await writeValue({ key, json, replaces }, token);
     } catch (error) {
       const problem = problemIn(error);
-      if (isNoAnswer(problem) && draft.peek() === sent)
+      // If the value was the same before the save, finding it later proves nothing.
+      const isChange = !isSame(json ?? DELETED, stored ?? DELETED);
+      if (isNoAnswer(problem) && isChange && draft.peek() === sent)
         draft.value = { ...shown, unanswered: json ?? DELETED };
       if (problem.status !== 412) throw error;
       if (json !== undefined) draft.value ??= shown;
