@@ -50,12 +50,17 @@ test('a whole state ends the wait also if the newcomer has not asked for it', as
 });
 
 test('a write that waits for its replicas is no whole state', async () => {
-  const { cluster, seed, newcomer } = await joinWith((state) =>
+  const { cluster, seed, newcomer, mend } = await joinWith((state) =>
     isSyncMessage(state) ? state : cutOff(state),
   );
   await cluster.settle(seed.kv.values().set('k', 1, { waitForReplicas: true }));
   await cluster.runtime.runFor(6000);
   expect(newcomer.kv.waitingFor).toMatch(/cannot be decoded/);
+
+  mend();
+  await cluster.runtime.runFor(6000);
+  expect(newcomer.kv.waitingFor).toBeUndefined();
+  expect(seen(newcomer, 'key', 'a')).toBe(1);
 });
 
 test('a key of a Go member that is not UTF-8 keeps no newcomer waiting', async () => {
