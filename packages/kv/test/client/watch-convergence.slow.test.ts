@@ -65,6 +65,7 @@ test.each([1, 2, 3, 4, 5, 6])(
       { maxKeys: 40, capacity: { keys: 40, bytes: 0 } },
     ])
       await c.start({ config, more });
+    await c.settle(Promise.all(c.nodes.map(({ kv }) => kv.ready())));
     const pick = () => c.nodes[random.int(3)];
     pick().virtual.setSkewMs(seed % 2 ? -600_000 : 600_000);
     const mirrors = c.nodes.map((node) => mirror(node, 0));
