@@ -1,6 +1,7 @@
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { crc32 } from 'node:zlib';
 import { expect, onTestFinished, test } from 'vitest';
 import { host, pagesOf, withPages } from '../support/pages.ts';
 import { run } from '../support/run-verb.ts';
@@ -86,6 +87,23 @@ test('kv import --replace deletes what the file lacks, within its prefix', async
   });
 });
 
+test('kv import --replace deletes nothing for an empty prefix or a values file that is cut short', async () => {
+  await withPages(async (app) => {
+    await run(app, 'kv put a 1');
+    const path = await fileWith({ 'b/1': 1 });
+    await expect(run(app, ['kv', 'import', '--replace', path, ''])).rejects.toThrow(
+      'the prefix is empty',
+    );
+    const fields = '{"live":[],"deleted":[]}\t{"b":{"t":1,"v":1}}';
+    const save = `${crc32(fields)}\t${fields}\n`;
+    const header = '{"format":"ml-values","version":2,"label":""}\n';
+    await writeFile(path, header + save + save.slice(0, 20));
+    await expect(run(app, ['kv', 'import', '--replace', path])).rejects.toThrow('is cut short');
+    await run(app, ['kv', 'import', path]);
+    expect(await exported(app)).toEqual({ a: 1, b: 1 });
+  });
+});
+
 test('kv import --replace uses the room of the values that it deletes', async () => {
   const many = (prefix) =>
     Object.fromEntries(Array.from({ length: 70 }, (_, n) => [prefix + n, 'x'.repeat(60_000)]));
@@ -94,7 +112,7 @@ test('kv import --replace uses the room of the values that it deletes', async ()
     const path = await fileWith(many('b'));
     await expect(run(app, ['kv', 'import', path])).rejects.toThrow('Nothing was written');
     await run(app, ['kv', 'import', path, '--replace']);
-    expect(Object.keys(await exported(app)).sort()).toEqual(Object.keys(many('b')).sort());
+    expect(new Set(Object.keys(await exported(app)))).toEqual(new Set(Object.keys(many('b'))));
   });
 });
 

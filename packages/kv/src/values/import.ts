@@ -16,19 +16,25 @@ export function decodeValuesFile(
   return new Map(parseValuesFile(text, { path, label }).values.entries());
 }
 
-/** As {@link decodeValuesFile}, with the counters: the total of each, and what each process has added and subtracted. @throws {ValuesFileError} */
+/**
+ * As {@link decodeValuesFile}, with the counters: the total of each, and what each process has added and subtracted.
+ * `isTorn` tells whether the text ends within a save, which is left out.
+ * @throws {ValuesFileError}
+ */
 export function decodeBackup(
   text: string,
   path: string,
 ): {
   readonly values: ReadonlyMap<string, unknown>;
   readonly counters: ReadonlyMap<string, CounterBackup>;
+  readonly isTorn: boolean;
 } {
-  const { values, counters } = parseValuesFile(text, { path });
+  const { values, counters, isTorn } = parseValuesFile(text, { path });
   const live = [...counters].filter(([, { size }]) => size > 0);
   return {
     values: new Map(values.entries()),
     counters: new Map(live.map(([key, counter]) => [key, backupOf(counter)])),
+    isTorn,
   };
 }
 
