@@ -7,6 +7,8 @@ const MISPLACED_SPACE = /(?<=^ *|^ *[-?]|:)[\u00a0\u202f]|[\u00a0\u202f](?=$|#)/
 const NO_BREAK_SPACE = /[\u00a0\u202f]/;
 const WRONG_SPACE =
   'this is a no-break space, where YAML needs a plain one; replace it, and save it as UTF-8';
+/** The parser's own message advises another of its functions. */
+const SECOND_DOCUMENT = 'a second YAML document begins here; keep only the one with the settings';
 
 /** A YAML syntax error. */
 export interface SyntaxFault {
@@ -29,7 +31,10 @@ export function syntaxFaults(
   const found = new Map(
     errors
       .filter(({ code }, at) => at === 0 || code === 'DUPLICATE_KEY')
-      .map(({ pos: [offset], message }) => [offset, withoutSource(firstLine(message))]),
+      .map(({ pos: [offset], code, message }) => [
+        offset,
+        code === 'MULTIPLE_DOCS' ? SECOND_DOCUMENT : withoutSource(firstLine(message)),
+      ]),
   );
   visit(contents, {
     Map: (_, { items }) => {

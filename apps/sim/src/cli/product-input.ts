@@ -27,6 +27,8 @@ import type { Flags, FlagTable } from './flags.ts';
 
 const NOTHING_FOUND =
   'these Kubernetes objects hold no workload or configuration of a product: check the namespace and the selector';
+const NO_SETTINGS =
+  '--product-config holds no settings. If it is the output of helm template, check that the command succeeded. For the defaults, give only --product';
 
 export const productFlags: FlagTable = {
   'product-config': {
@@ -110,6 +112,8 @@ function configIn(
   named: ProductName | undefined,
   env: Environment | undefined,
 ): Configured {
+  if (input.replace(/^(?:[ \t]*#.*|---|Error: .*)/gm, '').trim() === '')
+    throw new SimUsageError(NO_SETTINGS);
   const isEmpty = isWithoutConfig(input);
   if (isEmpty && named === undefined) throw new SimUsageError(NOTHING_FOUND);
   const text = unwrapped(input);

@@ -96,6 +96,8 @@ describe("a product's configuration", () => {
     ['mimir: { structuredConfig: { memberlist: { gossip_nodes: 1 } } }', /Helm values/],
     ['alertmanager: { replicas: 2 }', /Helm values/],
     ['ingester: { extraArgs: [-memberlist.gossip-nodes=1] }', /Helm values/],
+    ['extraArgs: { memberlist.gossip-nodes: 1 }', /Helm values/],
+    ['pyroscopedb: {}\n---\nmemberlist: {}', /^line 2, column 1: a second YAML document begins/],
     ['pyroscopedb: {}', /needs --nodes/],
     ['memberlist: { gossip_nodes: 1 }', /add --product/],
     ['pyroscopedb: {}\nmemberlist: { gossip_nodes: $N }', /^line 2: .*--expand-env/],
@@ -107,6 +109,26 @@ describe("a product's configuration", () => {
 });
 
 describe('manifests', () => {
+  test.each(['', '\r\n', '---\n# Source: empty.yaml\n', 'Error: chart not found\n'])(
+    '%j, which a failed helm template leaves, does not stand for the defaults',
+    async (text) => {
+      await expect(read(text, '--product=mimir', '--nodes=9')).rejects.toThrow(
+        /holds no settings.*helm template/,
+      );
+    },
+  );
+
+  test.each([
+    'WARNING: Kubernetes configuration file is group-readable. This is insecure. Location: /a/config',
+    'coalesce.go:286: warning: cannot overwrite table with non table for a.b (map[])\r',
+    'Pulled: grafana/pyroscope:1.18.0\nwalk.go:74: found symbolic link in path: a resolves to b',
+  ])("may follow Helm's message %j, and errors keep their lines", async (message) => {
+    const text = `---\n${manifests(() => SLOW_FLAGS)}`;
+    expect(await read(`${message}\n${text}`)).toEqual(await read(text));
+    const line = message.split('\n').length + 2;
+    await expect(read(`${message}\n---\na: b: c\n${text}`)).rejects.toThrow(`line ${line}:`);
+  });
+
   test('give the flags, the pods and the load of each ring', async () => {
     expect(await read(manifests(() => SLOW_FLAGS))).toMatchObject({
       current: ['5s', '1', '30s', '4'],
