@@ -5,7 +5,7 @@ import { withFlagNames } from '../../apps/server/src/contract/flag-names.ts';
 const root = new URL('../../', import.meta.url);
 const read = (path: string) => readFileSync(new URL(path, root), 'utf8');
 const FLAG =
-  /(?<![\w-])-(?:cluster|dns|limits|memberlist|ring|secret|server|values)\.[a-z][a-z-]*/g;
+  /(?<![\w-])-(?:cluster|dns|limits|memberlist|ring|secret|server|values)\.[a-z$][a-z-]*/g;
 
 test('no message of a library names a flag of the server', () => {
   const files = globSync('packages/*/src/**/*.ts', { cwd: root });

@@ -97,9 +97,10 @@ export function destinationLookup(
 }
 
 function refusalOf(use: 'bind' | 'advertise', name: string): Refusal {
+  const option = use === 'bind' ? 'bindAddresses' : 'advertiseAddress';
   return (why, cause) =>
     new (use === 'bind' ? BindError : AdvertiseError)(
-      `${use} address ${JSON.stringify(name)} ${why}; set -memberlist.${use}-addr to an IP, or to a name that resolves on this machine`,
+      `${use} address ${JSON.stringify(name)} ${why}; set the option ${option} to an IP, or to a name that resolves on this machine`,
       { cause },
     );
 }

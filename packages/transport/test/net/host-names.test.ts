@@ -48,7 +48,7 @@ test('a name with several addresses gets a warning', async () => {
 
 test('a name without an address is refused', async () => {
   await expect(open({ advertise: 'none.test:1' })).rejects.toThrow(
-    'advertise address "none.test" has no IP address; set advertise to an IP',
+    'advertise address "none.test" has no IP address; set the option advertise to an IP',
   );
 });
 
