@@ -35,7 +35,8 @@ describe('a replica', () => {
   });
 
   test('draws its random numbers from the seed, and real computation does not disturb the run', async () => {
-    const file = program(`import { pbkdf2, randomBytes, randomInt, randomUUIDv7 } from 'node:crypto';
+    const file =
+      program(`import { pbkdf2, randomBytes, randomInt, randomUUIDv7 } from 'node:crypto';
       const digest = await crypto.subtle.digest('SHA-256', randomBytes(8));
       pbkdf2('a', 'b', 2000, 4, 'sha1', () => console.log(Date.now(), new Uint8Array(digest)[0]));
       console.log(Math.random(), crypto.randomUUID(), randomUUIDv7(), randomInt(1e9));`);

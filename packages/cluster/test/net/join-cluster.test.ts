@@ -50,7 +50,9 @@ test('a mistake in the options is named, with the option that was meant', async 
     'use an object with certPath, keyPath and caPath',
   );
   const tls = { certPath: 'none.pem', keyPath: 'none.pem', caPath: 'none.pem' };
-  await expect(join({ ...local, tls })).rejects.toThrow('cannot read none.pem (the option tls.caPath)');
+  await expect(join({ ...local, tls })).rejects.toThrow(
+    'cannot read none.pem (the option tls.caPath)',
+  );
   await expect(join({ ...local, meta: { long: 'x'.repeat(600) } })).rejects.toThrow('at most 512');
   await using first = await joinCluster(local);
   const port = Number(first.address.split(':')[1]);
