@@ -14,10 +14,11 @@ async function fragile() {
 
 test('a ring with nothing but punctual heartbeats is judged only at every fifth poll', async () => {
   await using cluster = await fragile();
-  // Each judgement reads the journal once.
+  // Each judgement reads the journal once, and so does each round of probes.
   using reads = vi.spyOn(cluster.observer.member.kv.journal, 'entries');
+  using probes = vi.spyOn(cluster.observer.watch, 'probe');
   await cluster.runFor(30_000);
-  expect(reads).toHaveBeenCalledTimes(6);
+  expect(reads.mock.calls.length - probes.mock.calls.length).toBe(6);
 });
 
 test.each([0, 2000])(
