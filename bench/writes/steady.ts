@@ -40,11 +40,13 @@ async function write(): Promise<void> {
 
 /** Times a write from its answer until all servers have it. */
 async function follow(): Promise<void> {
+  // Connections of its own, or a read would wait behind the writes that this process has queued.
+  const readers = urls.map(clientOf);
   for (let round = 0; isRunning(); round++) {
     const path = `/api/v1/kv/followed/${round % 10}`;
-    await clients[round % 3]?.('PUT', path, `${round}`);
+    await readers[round % 3]?.('PUT', path, `${round}`);
     const writtenAt = performance.now();
-    for (const send of clients) {
+    for (const send of readers) {
       const read = () => send('GET', path).catch((_notYet) => '');
       while (!(await read()).endsWith(`:${round}}`)) await setTimeout(50);
     }
