@@ -107,7 +107,7 @@ writeFigures(
   'writes-simulated',
   {
     title: 'Steady writes in a simulated cluster',
-    command: `node bench/writes/simulated.ts --members ${MEMBERS} --rate ${RATE} --seconds ${SECONDS}`,
+    command: `node bench/writes/simulated.ts --members ${MEMBERS} --rate ${RATE} --seconds ${SECONDS}${flags.loss === undefined ? '' : ` --loss ${flags.loss}`}`,
     notes: [
       `Members with default options take turns at writes of 200 bytes, to ${VALUES} keys, in virtual time and without a CPU limit. Every seventh write is followed, with a check each ${CHECK_MS} ms.`,
     ],
