@@ -173,13 +173,15 @@ export class Pod implements Process {
   #inherit(common: readonly Operation[]): void {
     const world = this.#world;
     const { policy, running, setup } = world;
-    const newcomers = running.filter(({ ip }) => policy?.ips.includes(ip)).length;
-    const oldCount = running.length - newcomers;
+    const isNew = ({ ip }: Pod) => policy?.ips.includes(ip) === true;
+    const listed = setup.seedCount > 0 ? running.filter(({ isSeed }) => isSeed) : running;
+    const newcomers = listed.filter(isNew).length;
+    const oldCount = listed.length - newcomers;
     if (
-      setup.join.join() === 'all' &&
-      policy?.ips.includes(this.ip) &&
+      ['all', 'seeds'].includes(setup.join.join()) &&
+      isNew(this) &&
       newcomers > oldCount &&
-      oldCount > 0
+      !running.every(isNew)
     ) {
       world.report(this, {
         rule: UNDECIDABLE.outnumbered,
