@@ -40,6 +40,10 @@ test.each(process.env.ML_SAMPLE ? SAMPLE : [...SEEDS])(
   },
 );
 
+test('a blocked pod that hears of the running ones by gossip waits for their state', async () => {
+  expect([...(await live(library, setupOf(73))).violations]).toEqual([]);
+});
+
 test('the only holder hangs behind seeds without values until it is declared dead', async () => {
   const { violations, undecidable } = await live(library, plainSetupOf(1010));
   expect([[...violations], undecidable]).toEqual([[], [UNDECIDABLE.hungHolders]]);
