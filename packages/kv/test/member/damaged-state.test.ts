@@ -1,6 +1,6 @@
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { joinPairs } from '../../src/codecs/full-state.ts';
-import { KvDelegate } from '../../src/member/delegate.ts';
+import { KvDelegate } from '../../src/member/receiving/delegate.ts';
 import { isSyncMessage } from '../../src/sync/messages.ts';
 import { fromHex } from '../support/bytes.ts';
 import { PORT, put, seen, TestCluster } from '../support/cluster.ts';

@@ -1,5 +1,5 @@
 import { afterEach, expect, test } from 'vitest';
-import { Journal } from '../../src/member/journal.ts';
+import { Journal } from '../../src/member/inspection/journal.ts';
 import { put, TestCluster } from '../support/cluster.ts';
 
 const cluster = new TestCluster();

@@ -1,6 +1,6 @@
 import { silentLogger } from '@ml/runtime';
 import { expect, test } from 'vitest';
-import { MergeQueue } from '../../src/member/merge-queue.ts';
+import { MergeQueue } from '../../src/member/receiving/merge-queue.ts';
 import { utf8 } from '../support/bytes.ts';
 
 /** A queue in which a merge takes 0.1 ms. */

@@ -1,9 +1,9 @@
 import type { Counter, Histogram, Registerer } from '@ml/metrics';
 import type { Random, Runtime } from '@ml/runtime';
 import { everyFromRandomStart, LimitedLog } from '@ml/runtime/internal';
-import type { KvClient } from '../client/client.ts';
-import { type Beacon, Beacons } from '../codecs/beacons.ts';
-import type { AnyMergeable } from '../codecs/mergeable.ts';
+import type { KvClient } from '../../client/client.ts';
+import { type Beacon, Beacons } from '../../codecs/beacons.ts';
+import type { AnyMergeable } from '../../codecs/mergeable.ts';
 
 const KEY = 'memberlist-propagation-delay-tracker';
 /** The default buckets of Prometheus' Go client, which dskit uses. */

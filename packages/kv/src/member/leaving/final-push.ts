@@ -2,14 +2,14 @@ import type { Member, Memberlist } from '@ml/gossip';
 import { errorMessage, MlError, type Runtime, sleep, throwIfAborted } from '@ml/runtime';
 import { timeoutSignal, untilAborted } from '@ml/runtime/internal';
 import { formatAddress } from '@ml/transport/internal';
-import { beaconsCodec } from '../codecs/beacons.ts';
-import { resetsCodec } from '../counters/reset-shares.ts';
-import { withLastingLeases } from '../ephemeral/leases.ts';
-import { HandoverError } from '../errors.ts';
-import type { KvStore } from '../store/store.ts';
-import { inTurns } from '../store/turns.ts';
-import { Unconfirmed } from '../store/unconfirmed.ts';
-import { holdsValues } from '../sync/protocol.ts';
+import { beaconsCodec } from '../../codecs/beacons.ts';
+import { resetsCodec } from '../../counters/reset-shares.ts';
+import { withLastingLeases } from '../../ephemeral/leases.ts';
+import { HandoverError } from '../../errors.ts';
+import type { KvStore } from '../../store/store.ts';
+import { inTurns } from '../../store/turns.ts';
+import { Unconfirmed } from '../../store/unconfirmed.ts';
+import { holdsValues } from '../../sync/protocol.ts';
 
 /** After this time the next peer is asked as well. Otherwise a peer that hangs would use up the whole timeout. */
 const HEDGE_MS = 1000;

@@ -1,6 +1,6 @@
 import { errorMessage } from '@ml/runtime';
 import { assertNever } from '@ml/runtime/internal';
-import type { KvState } from './lifecycle.ts';
+import type { KvState } from '../lifecycle.ts';
 
 /** The first step of joining that a member has not completed. */
 export type JoinStage =

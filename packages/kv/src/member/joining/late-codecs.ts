@@ -1,10 +1,10 @@
 import type { Memberlist } from '@ml/gossip';
 import type { Runtime } from '@ml/runtime';
-import type { Codec } from '../codecs/codec.ts';
-import { counterCodec } from '../codecs/counter.ts';
-import type { AnyMergeable } from '../codecs/mergeable.ts';
-import type { CodecRegistry } from '../codecs/registry.ts';
-import { inTurns, type Steps } from '../store/turns.ts';
+import type { Codec } from '../../codecs/codec.ts';
+import { counterCodec } from '../../codecs/counter.ts';
+import type { AnyMergeable } from '../../codecs/mergeable.ts';
+import type { CodecRegistry } from '../../codecs/registry.ts';
+import { inTurns, type Steps } from '../../store/turns.ts';
 import { StatePuller } from './state-puller.ts';
 
 /**

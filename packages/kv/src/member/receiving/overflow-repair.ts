@@ -1,6 +1,6 @@
 import type { Memberlist } from '@ml/gossip';
 import { type Runtime, sleep } from '@ml/runtime';
-import type { KvStore } from '../store/store.ts';
+import type { KvStore } from '../../store/store.ts';
 import type { KvDelegate } from './delegate.ts';
 
 /** The wait between two attempts. An attempt fails if a peer's state still does not fit. */

@@ -2,9 +2,9 @@ import type { Member } from '@ml/gossip';
 import type { Logger } from '@ml/runtime';
 import type { Address } from '@ml/transport';
 import { formatAddress } from '@ml/transport/internal';
-import type { KeyValuePair } from '../codecs/key-value-pair.ts';
-import { mayHaveOwnCodecs } from '../sync/protocol.ts';
-import { isPrivateCodec } from './private-codecs.ts';
+import type { KeyValuePair } from '../../codecs/key-value-pair.ts';
+import { mayHaveOwnCodecs } from '../../sync/protocol.ts';
+import { isPrivateCodec } from '../private-codecs.ts';
 
 /**
  * Keeps the data of programs out of a member with `refusesValues`, because anybody could connect to that member and

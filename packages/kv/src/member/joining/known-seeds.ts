@@ -1,14 +1,14 @@
 import type { Member } from '@ml/gossip';
 import type { SeedExchanges } from '@ml/gossip/internal';
 import { BoundedMap } from '@ml/runtime/internal';
-import type { KeyValuePair } from '../codecs/key-value-pair.ts';
-import { MAX_KEY_BYTES } from '../store/key.ts';
-import type { KvStore } from '../store/store.ts';
-import { summaryRequest } from '../sync/digest-exchange.ts';
-import { Digests } from '../sync/digests.ts';
-import { type DigestMessage, decodeDigestMessage, isSyncMessage } from '../sync/messages.ts';
-import { understandsSync } from '../sync/protocol.ts';
-import type { Lifecycle } from './lifecycle.ts';
+import type { KeyValuePair } from '../../codecs/key-value-pair.ts';
+import { MAX_KEY_BYTES } from '../../store/key.ts';
+import type { KvStore } from '../../store/store.ts';
+import { summaryRequest } from '../../sync/digest-exchange.ts';
+import { Digests } from '../../sync/digests.ts';
+import { type DigestMessage, decodeDigestMessage, isSyncMessage } from '../../sync/messages.ts';
+import { understandsSync } from '../../sync/protocol.ts';
+import type { Lifecycle } from '../lifecycle.ts';
 
 /**
  * The most seeds with which a newcomer exchanges the differing keys of one codec; such an exchange is called a

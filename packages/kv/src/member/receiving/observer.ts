@@ -1,11 +1,11 @@
 import type { Memberlist } from '@ml/gossip';
 import type { Runtime } from '@ml/runtime';
-import { joinPairs } from '../codecs/full-state.ts';
-import type { KvStore } from '../store/store.ts';
-import type { KvEvent } from './options.ts';
-import { isPrivateCodec } from './private-codecs.ts';
+import { joinPairs } from '../../codecs/full-state.ts';
+import type { KvStore } from '../../store/store.ts';
+import { type Pulled, StatePuller } from '../joining/state-puller.ts';
+import type { KvEvent } from '../options.ts';
+import { isPrivateCodec } from '../private-codecs.ts';
 import { type LiveItems, liveItems, ReplicaAudit } from './replica-audit.ts';
-import { type Pulled, StatePuller } from './state-puller.ts';
 import type { ValuesRefusal } from './values-refusal.ts';
 
 const TICK_MS = 1000;

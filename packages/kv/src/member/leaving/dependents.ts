@@ -1,6 +1,6 @@
 import type { Runtime, Timers } from '@ml/runtime';
 import { AwaitTrace, onAbort, timeoutSignal } from '@ml/runtime/internal';
-import type { AnyMergeable } from '../codecs/mergeable.ts';
+import type { AnyMergeable } from '../../codecs/mergeable.ts';
 
 /** Something that keeps an entry in the store and must stop with it, such as an instance of a ring. */
 export interface StoreDependent {

@@ -1,13 +1,13 @@
 import type { Logger } from '@ml/runtime';
-import { MAX_RESET_BYTES, MAX_SHARE_BYTES, type ShareLimits } from '../counters/share-limits.ts';
-import { EPHEMERAL_KEY } from '../ephemeral/codec.ts';
-import { MAX_BYTES as MAX_EPHEMERAL_BYTES } from '../ephemeral/leases.ts';
-import type { MemberLeases } from '../ephemeral/member-leases.ts';
-import type { LimitName } from '../errors.ts';
-import type { KvStore } from '../store/store.ts';
-import { VALUES_KEY } from '../values/codec.ts';
-import { MAX_TOMBSTONE_BYTES, MAX_VALUES_BYTES } from '../values/limits.ts';
-import type { MemberValues } from '../values/member-values.ts';
+import { MAX_RESET_BYTES, MAX_SHARE_BYTES, type ShareLimits } from '../../counters/share-limits.ts';
+import { EPHEMERAL_KEY } from '../../ephemeral/codec.ts';
+import { MAX_BYTES as MAX_EPHEMERAL_BYTES } from '../../ephemeral/leases.ts';
+import type { MemberLeases } from '../../ephemeral/member-leases.ts';
+import type { LimitName } from '../../errors.ts';
+import type { KvStore } from '../../store/store.ts';
+import { VALUES_KEY } from '../../values/codec.ts';
+import { MAX_TOMBSTONE_BYTES, MAX_VALUES_BYTES } from '../../values/limits.ts';
+import type { MemberValues } from '../../values/member-values.ts';
 
 const WARN_AT = 0.5;
 /** A limit warns again once it has been below this ratio, so that a store which stays near `WARN_AT` warns only once. */

@@ -1,14 +1,14 @@
 import type { Memberlist } from '@ml/gossip';
 import { sleep, type Timers } from '@ml/runtime';
 import type { ShutdownBudget } from '@ml/runtime/internal';
-import { counterCodec } from '../codecs/counter.ts';
-import { RESETS_KEY } from '../counters/reset-shares.ts';
-import type { HandoverError } from '../errors.ts';
-import type { KvStore } from '../store/store.ts';
-import { VALUES_KEY } from '../values/codec.ts';
-import type { MemberValues } from '../values/member-values.ts';
+import { counterCodec } from '../../codecs/counter.ts';
+import { RESETS_KEY } from '../../counters/reset-shares.ts';
+import type { HandoverError } from '../../errors.ts';
+import type { KvStore } from '../../store/store.ts';
+import { VALUES_KEY } from '../../values/codec.ts';
+import type { MemberValues } from '../../values/member-values.ts';
+import type { AllKvOptions } from '../options.ts';
 import { finalPush } from './final-push.ts';
-import type { AllKvOptions } from './options.ts';
 
 /** How often a leaving member checks whether its changes are sent. */
 const FLUSH_POLL_MS = 50;

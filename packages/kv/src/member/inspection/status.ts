@@ -1,9 +1,9 @@
 import type { Member, Memberlist } from '@ml/gossip';
-import type { AnyMergeable } from '../codecs/mergeable.ts';
-import type { Entry } from '../store/entries.ts';
-import type { HistoryMessage } from '../store/history.ts';
-import type { KvStore } from '../store/store.ts';
-import type { KvState } from './lifecycle.ts';
+import type { AnyMergeable } from '../../codecs/mergeable.ts';
+import type { Entry } from '../../store/entries.ts';
+import type { HistoryMessage } from '../../store/history.ts';
+import type { KvStore } from '../../store/store.ts';
+import type { KvState } from '../lifecycle.ts';
 
 /** One key, without its value. */
 export interface KvKeyStatus {

@@ -1,7 +1,7 @@
 import type { Runtime } from '@ml/runtime';
 import { LimitedLog } from '@ml/runtime/internal';
 import { sameBytes } from '@ml/wire/internal';
-import type { KvMetrics } from '../metrics.ts';
+import type { KvMetrics } from '../../metrics.ts';
 
 /** Memory that waiting messages may hold. */
 const MAX_WAITING_BYTES = 16 * 1024 * 1024;

@@ -1,11 +1,11 @@
 import type { Runtime } from '@ml/runtime';
-import type { DecodedPair } from '../codecs/full-state.ts';
-import type { KeyValuePair } from '../codecs/key-value-pair.ts';
-import type { AnyMergeable } from '../codecs/mergeable.ts';
-import type { Entry } from '../store/entries.ts';
-import type { KvStore } from '../store/store.ts';
-import { atOnce } from '../store/turns.ts';
-import type { Pulled, PulledState } from './state-puller.ts';
+import type { DecodedPair } from '../../codecs/full-state.ts';
+import type { KeyValuePair } from '../../codecs/key-value-pair.ts';
+import type { AnyMergeable } from '../../codecs/mergeable.ts';
+import type { Entry } from '../../store/entries.ts';
+import type { KvStore } from '../../store/store.ts';
+import { atOnce } from '../../store/turns.ts';
+import type { Pulled, PulledState } from '../joining/state-puller.ts';
 
 /**
  * An item is dropped only if this many members lack it, or if all members have answered. One member is not enough,

@@ -3,9 +3,9 @@ import { ANSWER_LIMIT_MS, isUnanswered } from '@ml/gossip/internal';
 import type { Runtime } from '@ml/runtime';
 import type { Address } from '@ml/transport';
 import { formatAddress } from '@ml/transport/internal';
-import { decodePairs, splitPairs } from '../codecs/full-state.ts';
-import { holdsValues } from '../sync/protocol.ts';
-import { isPrivateCodec } from './private-codecs.ts';
+import { decodePairs, splitPairs } from '../../codecs/full-state.ts';
+import { holdsValues } from '../../sync/protocol.ts';
+import { isPrivateCodec } from '../private-codecs.ts';
 
 /**
  * How many copies of the values a new member waits for. One is not enough: it can come from another new member, which

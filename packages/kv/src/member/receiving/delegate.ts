@@ -5,33 +5,33 @@ import { LimitedLog } from '@ml/runtime/internal';
 import type { Sender, Transport } from '@ml/transport';
 import { formatAddress } from '@ml/transport/internal';
 import { ownBytes, toBytes, utf8Length } from '@ml/wire/internal';
-import { counterCodec } from '../codecs/counter.ts';
-import { type SplitState, splitPairs } from '../codecs/full-state.ts';
-import { decodeKeyValuePair, type KeyValuePair } from '../codecs/key-value-pair.ts';
-import type { KvMetrics, RejectReason, Via } from '../metrics.ts';
-import { MAX_KEY_BYTES } from '../store/key.ts';
-import { OpaquePairs } from '../store/opaque-pairs.ts';
-import { codecsInMark, OVERFLOW_MARK } from '../store/overflow.ts';
-import type { ReceivedPair, ReceiveResult } from '../store/receiver.ts';
-import type { EncodedItems } from '../store/states.ts';
-import type { KvStore } from '../store/store.ts';
+import { counterCodec } from '../../codecs/counter.ts';
+import { type SplitState, splitPairs } from '../../codecs/full-state.ts';
+import { decodeKeyValuePair, type KeyValuePair } from '../../codecs/key-value-pair.ts';
+import type { KvMetrics, RejectReason, Via } from '../../metrics.ts';
+import { MAX_KEY_BYTES } from '../../store/key.ts';
+import { OpaquePairs } from '../../store/opaque-pairs.ts';
+import { codecsInMark, OVERFLOW_MARK } from '../../store/overflow.ts';
+import type { ReceivedPair, ReceiveResult } from '../../store/receiver.ts';
+import type { EncodedItems } from '../../store/states.ts';
+import type { KvStore } from '../../store/store.ts';
 import {
   DIRECT_PAIR_FIELD,
   decodeDigestMessage,
   decodeDirectPair,
   isSyncMessage,
-} from '../sync/messages.ts';
-import { holdsValues } from '../sync/protocol.ts';
-import { KnownSeeds } from './known-seeds.ts';
-import { LargeStates } from './large-states.ts';
-import { type LateCodecs, RING_CODEC_ID } from './late-codecs.ts';
-import type { Lifecycle } from './lifecycle.ts';
+} from '../../sync/messages.ts';
+import { holdsValues } from '../../sync/protocol.ts';
+import { KnownSeeds } from '../joining/known-seeds.ts';
+import { LargeStates } from '../joining/large-states.ts';
+import { type LateCodecs, RING_CODEC_ID } from '../joining/late-codecs.ts';
+import type { ValuesCopy } from '../joining/values-copy.ts';
+import type { Lifecycle } from '../lifecycle.ts';
+import type { AllKvOptions } from '../options.ts';
+import type { Sync } from '../sync.ts';
 import { MergeQueue } from './merge-queue.ts';
 import type { Observer } from './observer.ts';
-import type { AllKvOptions } from './options.ts';
 import { RecentMessages } from './recent-messages.ts';
-import type { Sync } from './sync.ts';
-import type { ValuesCopy } from './values-copy.ts';
 import type { ValuesRefusal } from './values-refusal.ts';
 
 const MINUTE_MS = 60_000;

@@ -1,7 +1,7 @@
 import type { MemberEvent } from '@ml/gossip';
 import { assertNever } from '@ml/runtime/internal';
 import { formatAddress } from '@ml/transport/internal';
-import type { KvEvent } from './options.ts';
+import type { KvEvent } from '../options.ts';
 
 /** Something that happened in the cluster, as this member saw it. */
 export interface JournalEntry {

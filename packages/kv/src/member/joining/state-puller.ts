@@ -1,8 +1,8 @@
 import type { Member, Memberlist } from '@ml/gossip';
 import type { Random, Runtime } from '@ml/runtime';
 import { onAbort, timeoutSignal } from '@ml/runtime/internal';
-import { type DecodedPair, pairsByKey } from '../codecs/full-state.ts';
-import type { KeyValuePair } from '../codecs/key-value-pair.ts';
+import { type DecodedPair, pairsByKey } from '../../codecs/full-state.ts';
+import type { KeyValuePair } from '../../codecs/key-value-pair.ts';
 
 /** After this long without an answer, the next member is asked too. */
 const HEDGE_MS = 200;

@@ -1,6 +1,6 @@
 import type { Runtime } from '@ml/runtime';
-import type { EncodedItems, States } from '../store/states.ts';
-import { inTurns } from '../store/turns.ts';
+import type { EncodedItems, States } from '../../store/states.ts';
+import { inTurns } from '../../store/turns.ts';
 
 /**
  * How long encoded items are kept. A member that was too slow to answer a join in time can then answer its repetition,
