@@ -11,7 +11,7 @@ import { isOutdated } from '../../sync/protocol.ts';
 import type { MemberValues } from '../../values/member-values.ts';
 import type { Lifecycle } from '../lifecycle.ts';
 import type { AllKvOptions, KvEvent } from '../options.ts';
-import type { KvDelegate } from '../receiving/delegate.ts';
+import type { KnownSeeds } from './known-seeds.ts';
 import { type JoinObstacle, STAGES } from './readiness.ts';
 import { ValuesCopy } from './values-copy.ts';
 
@@ -58,7 +58,7 @@ export interface JoiningMember {
   readonly isAlone: boolean;
   readonly values: Pick<MemberValues, 'hasLoadedFile' | 'resets'>;
   readonly memberlist: Memberlist | undefined;
-  readonly delegate: Pick<KvDelegate, 'isMergingState' | 'knownSeeds'>;
+  readonly delegate: { readonly isMergingState: boolean; readonly knownSeeds: KnownSeeds };
   pullFrom(ip: string): Promise<void>;
   requireMemberlist(): Memberlist;
   onEvent(event: KvEvent): void;
