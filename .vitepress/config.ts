@@ -66,7 +66,7 @@ export default defineConfig({
       section(
         'Operate',
         'docs/guides',
-        'observe observe-pyroscope console restart operate kubernetes sidecar configure-memberlist service-mesh runbooks',
+        'observe console restart operate kubernetes sidecar configure-memberlist service-mesh runbooks',
       ),
       section(
         'Simulate',
@@ -78,7 +78,7 @@ export default defineConfig({
         ...section(
           '@ml/cluster',
           'docs/cluster',
-          'tutorial develop-and-test production redis jobs locks shared-state persistence postgres sharded-maps rate-limits-and-caches messages socket-io route-requests',
+          'tutorial production jobs locks shared-state persistence postgres sharded-maps rate-limits-and-caches messages socket-io route-requests',
         ),
         collapsed: true,
       },

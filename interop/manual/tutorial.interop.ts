@@ -11,7 +11,7 @@ import { Terminals } from '../harness/terminals.ts';
 
 const tutorial = readFileSync(join(REPOSITORY_DIR, 'docs/cluster/tutorial.md'), 'utf8');
 const blocks = (language: string) => codeBlocks(tutorial).filter((b) => b.language === language);
-const [, starts = [], booking = [], asking = [], run = [], runTest = [], ...unrun] =
+const [, starts = [], booking = [], asking = [], run = [], runTest = [], unitTests = [], ...unrun] =
   blocks('sh').map(linesOf);
 const [booked, remembered] = blocks('text').map(({ code }) => code.trim());
 
@@ -71,6 +71,11 @@ test('the deploy passes in the simulator, and fails without the lock', async () 
   await expect(terminals.run(runTest.join('\n'), 0)).rejects.toThrow('exit code 1');
   expect(terminals.output()).toContain('as many sales as seats');
 }, 600_000);
+
+test('the unit tests with isolated members pass', async () => {
+  await using terminals = await Terminals.in(project);
+  expect(await terminals.run(unitTests.join('\n'))).toMatch(/pass 2\b/);
+}, 120_000);
 
 /** Sends SIGINT to the program that runs in a terminal: the last descendant of its process. */
 function pressControlC(pid: number): void {
