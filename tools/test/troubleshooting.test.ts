@@ -32,10 +32,12 @@ const STRINGS = ['cluster', 'dns-discovery', 'gossip', 'kv', 'ring', 'runtime', 
   .filter((path) => path.endsWith('.ts'))
   .flatMap((path) => stringsIn(readFileSync(path, 'utf8')));
 
-test('each message that the troubleshooting page quotes is in the source', () => {
-  const page = readFileSync(join(ROOT, 'docs/guides/troubleshooting.md'), 'utf8');
-  const messages = quotedMessages(page);
-  expect(messages).toEqual(expect.arrayContaining(['cannot look up', 'the store is half full']));
+test.for([
+  ['docs/guides/troubleshooting.md', 'cannot look up', 'the store is half full'],
+  ['docs/cluster/production.md', 'locks are delayed', 'no member has a port'],
+])('each message that %s quotes is in the source', ([path = '', ...samples]) => {
+  const messages = quotedMessages(readFileSync(join(ROOT, path), 'utf8'));
+  expect(messages).toEqual(expect.arrayContaining(samples));
   expect(messages.filter((message) => !isAmong(STRINGS, message))).toEqual([]);
 });
 
