@@ -1,7 +1,10 @@
 import type { SessionData } from 'express-session';
 import { attempt, type SessionMap, type Soon } from './session-maps.ts';
 
-/** How many ended generations are listed besides the first. An older one is recognised by the copy that its save writes. */
+/**
+ * How many ended generations a `Lineage` lists besides the first. An older one is recognised by the copy that its save
+ * writes.
+ */
 const RECENT_GENERATIONS = 3;
 
 /** Where one session is read and written. */
@@ -10,7 +13,9 @@ export type SessionView = Pick<
   'get' | 'leftMs' | 'set' | 'delete' | 'touch'
 >;
 
-/** Only a regeneration writes it, so no save can undo it. */
+/**
+ * The current and the ended generations of a session. Only a regeneration writes this record, so no save can undo it.
+ */
 interface Lineage {
   readonly current: string;
   readonly ended: readonly string[];
@@ -73,7 +78,7 @@ export class Generations {
     };
   }
 
-  /** Replaces a session. Ask {@link hasLost} when that is committed. */
+  /** Replaces a session with a new generation. Once that is committed, check {@link hasLost}. */
   regenerate(id: string, { from, to, json, ttlMs, recordTtlMs }: Regeneration): Promise<unknown> {
     const { sessions, lineages, copies } = this.#maps;
     const key = lineageKey(id);
@@ -99,7 +104,7 @@ export class Generations {
     return this.#maps.lineages.recommit(lineageKey(id));
   }
 
-  /** For a new session under a destroyed id. It reads nothing. */
+  /** Deletes the record of generations, for a new session under a destroyed id. It reads nothing. */
   forget(id: string): Soon<unknown> {
     return this.#maps.lineages.delete(lineageKey(id));
   }

@@ -2,16 +2,21 @@ import { MlError } from '@ml/runtime';
 import type { Cluster } from '../api.ts';
 import { type FeatureContext, findContext } from '../peers/context.ts';
 
-/** As long as a save waits for a silent member, so not on the progress clock: one blocked member must not hold every login. */
+/**
+ * As long as a save waits for a silent member. It does not grow under load, because one blocked member must not delay
+ * every login.
+ */
 const TIMEOUT_MS = 250;
 
 /** Resolves when the regenerations that have won over this one have arrived. Never rejects. */
 export type AwaitRivals = (id: string, generation: string) => Promise<unknown>;
 
 /**
- * A peer can acknowledge our regeneration while its own still waits to be pushed, and then both would succeed. So a member
- * asks its peers after the commit. By then they start no new rival, because they know that the old generation has ended.
- * @param commitWinner commits the regeneration that has won over this one here, if any
+ * Returns a function that waits for *rivals*: concurrent regenerations of the same session at other members. A peer can
+ * acknowledge our regeneration while its own is still queued, and then both would succeed. So a member asks its peers
+ * after the commit. By then they know that the old generation has ended, and start no new rival.
+ *
+ * @param commitWinner commits the regeneration that has won over this one at this member, if any
  */
 export function rivalsOf(
   cluster: Cluster,

@@ -1,2 +1,2 @@
-/** A longer wait is explained in the log. */
+/** After a wait of this length, the log says what the member waits for. */
 export const EXPLAIN_MS = 3000;

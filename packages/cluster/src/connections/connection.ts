@@ -6,16 +6,19 @@ import type { Dialled } from './dial.ts';
 import { bytesFrame, FRAME, joinFrames, valueFrame, weightOf } from './frames.ts';
 import type { SendQueue } from './send-queue.ts';
 
-/** A connection is overdue when it has owed an acknowledgement for this long, which includes the receiver's delay. */
+/**
+ * A connection is *overdue* when an acknowledgement has been outstanding for this long. This includes the time for
+ * which the receiver delays acknowledgements.
+ */
 const OVERDUE_MS = 1400;
 /**
  * How often a connection is checked. When a check has no answer until the next one, it is closed: firewalls forget
  * connections, and then nothing arrives and nothing fails.
  */
 export const CHECK_INTERVAL_MS = 30_000;
-/** The same, when nothing was sent since the last check. Large clusters have many such connections. */
+/** The interval of checks if nothing was sent since the last one. Large clusters have many such idle connections. */
 const IDLE_CHECK_INTERVAL_MS = 4 * CHECK_INTERVAL_MS;
-/** What the socket may hold while the turns are long. */
+/** The bytes that may be written to the socket without waiting for earlier writes, while event-loop turns are long. */
 const BUSY_WRITING_BYTES = 1024 * 1024;
 
 const CHECK = bytesFrame(FRAME.check, new Uint8Array(0));
@@ -29,7 +32,7 @@ export interface ConnectionOptions {
   readonly health: Health;
   /** The id of the member. */
   readonly to: string;
-  /** It has become overdue, or the other side has closed it. */
+  /** Called when the connection has become overdue, or the other side has closed it. */
   readonly onTrouble: () => void;
 }
 
@@ -41,12 +44,12 @@ export class Connection implements Disposable {
   /** Frames that have no number, and so no acknowledgement. They overtake the queue. */
   #unnumbered: Uint8Array[] = [];
   #unnumberedBytes = 0;
-  /** Of the batches that are being written. */
+  /** The bytes of the batches that are being written. */
   #writingBytes = 0;
   #isScheduled: boolean = false;
   #isOpen: boolean = true;
   #isOverdue: boolean = false;
-  /** Since when an answer is owed. */
+  /** Since when an acknowledgement has been outstanding. */
   #owedSince: number | undefined;
   #overdueTimer: Disposable | undefined;
   #checkedAt: number;
@@ -73,7 +76,7 @@ export class Connection implements Disposable {
     return this.#isOpen && !this.#isOverdue;
   }
 
-  /** What a frame that is queued now has to wait for. */
+  /** The bytes that would be written before a frame that is queued now. */
   get backlogBytes(): number {
     return this.#options.queue.unsentBytes + this.#unnumberedBytes + this.#writingBytes;
   }
@@ -84,7 +87,9 @@ export class Connection implements Disposable {
     this.flush();
   }
 
-  /** Writes what is queued. Not at once, so that all that the program sends in one go travels together. */
+  /**
+   * Writes what is queued, in a microtask, so that all messages of one synchronous run of the program share a write.
+   */
   flush(): void {
     if (this.#isScheduled) return;
     this.#isScheduled = true;
@@ -96,12 +101,12 @@ export class Connection implements Disposable {
 
   /** Asks for an answer, so that a broken link becomes overdue although no message is sent. */
   check(): void {
-    // If it fails, reading fails too.
+    // A failed write also fails the read loop, which handles it.
     this.#options.dialled.stream.write(CHECK).catch(() => {});
     this.#expectAnswer();
   }
 
-  /** Has another connection dialled, which replaces this one if the member answers there first. */
+  /** Makes the link dial another connection, which replaces this one if the member answers there first. */
   markOverdue(): void {
     this.#isOverdue = true;
     this.#options.onTrouble();
@@ -144,7 +149,7 @@ export class Connection implements Disposable {
         this.#writingBytes -= bytes.length;
         this.#write();
       },
-      // Reading fails too.
+      // A failed write also fails the read loop, which handles it.
       () => {},
     );
     if (queue.isAnswerDue) this.#expectAnswer();
@@ -167,7 +172,7 @@ export class Connection implements Disposable {
         this.#write();
       }
     } catch (_broken) {
-      // Broken is closed, too.
+      // A broken connection is handled like a closed one.
     }
     this.#fail();
   }

@@ -24,9 +24,15 @@ export interface DialOptions {
   readonly signal: AbortSignal;
   /** Default {@link CONNECT_LIMIT_MS}. */
   readonly timeoutMs?: number;
-  /** For the answer to the handshake. Default: `timeoutMs`. With it, the TLS handshake waits for a busy member too. */
+  /**
+   * Starts the timeout for the answer to the handshake. Default: `timeoutMs`. If it is given, the TLS handshake also
+   * waits longer, for a busy member.
+   */
   readonly answerLimit?: (onExpired: () => void) => Disposable;
-  /** The member asks to be dialled once more, because it cannot dial this one. `isNew`: it never could. */
+  /**
+   * Called when the member cannot dial this one, and asks for a second connection on which to send. `isNew`: it has
+   * never been able to.
+   */
   readonly onReverse?: (isNew: boolean) => void;
 }
 
@@ -97,7 +103,10 @@ export async function dial(options: DialOptions, relay?: Endpoint): Promise<Dial
   }
 }
 
-/** A timeout that is long enough for a busy member applies only to its TLS handshake. Its kernel accepts at once. */
+/**
+ * Applies a long timeout only to the TLS handshake. The TCP connect keeps the short one, because the kernel of a busy
+ * member still accepts at once.
+ */
 export function withConnectLimit(options: TransportDialOptions): TransportDialOptions {
   const { timeoutMs } = options;
   if (timeoutMs < MAX_HANG_TIMEOUT_MS) return options;
@@ -117,7 +126,10 @@ async function* welcomesOf(
   }
 }
 
-/** A firewall that rejects looks like a closed port, so a refusal is proof only on loopback. */
+/**
+ * What a failed dial says about the member's process. A refusal proves its end only on loopback, because a firewall
+ * that rejects looks like a closed port.
+ */
 export function dialResultOf(error: unknown, host: string): DialResult | undefined {
   if (error instanceof WrongMemberError) return 'ended';
   if (!(error instanceof DialError && error.reason === 'refused')) return undefined;

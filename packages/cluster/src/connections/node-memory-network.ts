@@ -18,7 +18,7 @@ export class MemoryNetwork {
   readonly #handlers = new Map<number, TransportHandler | undefined>();
   #lastPort = 0;
 
-  /** Those of the transports that are open. */
+  /** The addresses of the open transports. */
   get addresses(): readonly string[] {
     return [...this.#handlers.keys()].map((port) => formatAddress({ host: HOST, port }));
   }

@@ -5,7 +5,7 @@ import { bytesFrame, FRAME } from './frames.ts';
 import type { Incoming } from './incoming.ts';
 import type { Outgoing } from './outgoing.ts';
 
-/** While more than this waits for a member, gossip packets take connections of their own. */
+/** While more than this many bytes are queued for a member, each gossip packet opens a connection of its own. */
 const MAX_WAITING_BEFORE_PACKET = 64 * 1024;
 /** Larger gossip packets take connections of their own. */
 const MAX_PACKET_BYTES = 1024 * 1024;
@@ -20,11 +20,11 @@ export class PeerLink {
   incoming: Incoming | undefined;
   /** False if it has connected, but gossip does not know it yet. */
   isMember: boolean = false;
-  /** Gossip accuses it: it may be that only this connection hangs. */
+  /** Whether gossip suspects the member. The cause may be that only this connection hangs. */
   isSuspect: boolean = false;
   readonly #clock: Clock;
   #heardAt: number | undefined;
-  /** When the first gossip packet since then was sent to it. */
+  /** When the first gossip packet after `#heardAt` was sent to the member. */
   #silentSince: number | undefined;
   /** When the next gossip packet may take a connection of its own. */
   #aloneFrom = 0;
@@ -47,7 +47,10 @@ export class PeerLink {
     this.#health.onHeard(this.peer.name, this.#heardAt);
   }
 
-  /** Sends a gossip packet on the lasting connection, holds it or drops it. False if it needs a connection of its own, instead or as well. */
+  /**
+   * Sends a gossip packet on the persistent connection, keeps it for the next connection, or drops it. Returns false if
+   * the caller must also, or instead, send it on a connection of its own.
+   */
   carry(bytes: Uint8Array, isLast: boolean = false): boolean {
     const { outgoing } = this;
     const { connection } = outgoing;
@@ -72,7 +75,10 @@ export class PeerLink {
     return !(this.isSuspect && !isSlow && this.#maySendAlone());
   }
 
-  /** Rations the packets that take a connection of their own to one a second, or fewer for a slow member: each costs a TLS handshake. */
+  /**
+   * Limits the packets that open a connection of their own to one a second, or fewer for a slow member, because each
+   * costs a TLS handshake.
+   */
   #maySendAlone(): boolean {
     const now = this.#clock.now();
     if (now < this.#aloneFrom) return false;

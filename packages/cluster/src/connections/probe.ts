@@ -21,7 +21,8 @@ export async function probe({ transport, to, log, signal, onResult }: ProbeOptio
     const stream = await transport.dial(to, options);
     onAbort(signal, () => void closeStream(stream, log));
     onResult('accepted');
-    // A proxy accepts for anybody, and hangs up when it cannot reach its backend. A kernel keeps the connection.
+    // Wait for a close. A proxy accepts every connection, and closes it if it cannot reach its backend. A kernel keeps
+    // it open.
     await stream.source[Symbol.asyncIterator]().next();
   } catch (error) {
     if (error instanceof DialError && errorCode(error.cause) !== 'ECONNRESET') result = 'refused';

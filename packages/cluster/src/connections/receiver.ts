@@ -23,7 +23,7 @@ export interface ReceiverOptions {
   /** The id of this member. */
   readonly self: string;
   readonly receipt: Receipt;
-  /** The sender uses this connection from now on. It may have greeted on several. */
+  /** Called when the sender chooses this connection. It may have sent handshakes on several. */
   readonly onChosen: () => void;
   readonly onFrame: (frame: ReceivedFrame) => void;
 }
@@ -102,14 +102,14 @@ export class Receiver implements Disposable {
     this.#unansweredBytes = 0;
     const done = (): void => {
       this.#isAnswering = false;
-      // A fast sender fills its queue in less time than the delay.
+      // Acknowledge again at once, because a fast sender fills its queue in less than `ACK_DELAY_MS`.
       if (this.#unansweredBytes >= ACK_BYTES) this.#answer();
     };
     stream.write(welcomeFrame(self, this.#next)).then(done, done);
   }
 }
 
-/** Says who is here, and how many frames have arrived. */
+/** A `welcome` frame, with this member's id and the number of frames that have arrived. */
 export function welcomeFrame(self: string, count = 0): Uint8Array {
   return valueFrame(FRAME.welcome, [self, count]);
 }

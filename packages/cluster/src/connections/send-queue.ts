@@ -3,14 +3,14 @@ import { detached, FRAME, HEAD_BYTES, isRoutine, typeOf, valueFrame, weightOf } 
 
 /** Writing pauses while this much is written and not acknowledged. */
 const WINDOW_BYTES = 16 * 1024 * 1024;
-/** Behind a longer queue, a frame may stay for long. */
+/** In a queue beyond this size, a frame may stay for a long time, so it is copied out of its shared buffer. */
 const BACKLOG_BYTES = 1024 * 1024;
 /** Frames are written in batches of about this size. */
 const BATCH_BYTES = 128 * 1024;
 /** Losses on further topics are reported without a topic. */
 const MAX_LOST_TOPICS = 100;
 
-/** Keeps the number of a frame that was withdrawn. */
+/** Replaces a withdrawn frame, so that the later frames keep their numbers. */
 const NOTHING = valueFrame(FRAME.lost, []);
 
 /**
@@ -18,7 +18,7 @@ const NOTHING = valueFrame(FRAME.lost, []);
  * connection. Where messages were dropped, the member gets a `lost` frame in their place.
  */
 export class SendQueue {
-  /** Those that are not acknowledged. */
+  /** The frames that are not acknowledged. */
   #frames: Uint8Array[] = [];
   #acknowledged = 0;
   /** The number of the next frame to write. */
@@ -59,7 +59,7 @@ export class SendQueue {
 
   /** False if the queue is full. The member is then told of the loss if the frame is a message, which has a `topic`. */
   push(frame: Uint8Array, topic?: string): boolean {
-    // A frame of any size fits once all others are on their way.
+    // A frame of any size is accepted if all earlier ones have been written.
     const isLong = this.#unsentBytes > 0 && this.#unsentBytes + weightOf(frame) > MIN_QUEUE_BYTES;
     if (isLong && !this.#hasRoom(weightOf(frame))) {
       if (topic !== undefined) this.#noteLoss(topic, 1);

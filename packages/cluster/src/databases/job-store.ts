@@ -43,7 +43,7 @@ export class SqlJobStore implements JobStore {
       const [first] = claims;
       if (errorCode(error) !== UNTRANSLATABLE_CHARACTER || first === undefined) throw error;
       if (claims.length === 1) this.#untranslatable.add(first.job);
-      // One such name must not stop the other jobs.
+      // Claim the runs one by one, so that a name which the database cannot encode does not stop the other jobs.
       const rows: Row[] = [];
       for (const claim of claims) rows.push(...(await this.claim(scope, [claim])));
       return rows;

@@ -31,11 +31,13 @@ export class SqlLockQueues implements LockQueues {
       `SELECT WHERE NOT ${DURABLE}`,
       // The members of a cluster take turns, so tokens grow in the order of their commits.
       `DO $$ BEGIN PERFORM pg_advisory_xact_lock(hashtext('ml-locks'), hashtext($1)); END $$`,
-      // A query that its sender has given up can still arrive, and must leave later claims alone.
+      // Delete only up to `lastId`. A query that has timed out at its sender can still arrive, and must not remove
+      // later claims.
       `DELETE FROM ${table} WHERE label = $1 AND (expires < ${NOW}
         OR member = $2 AND claim <= $4::bigint AND claim NOT IN (SELECT id FROM ${claims}))`,
       `UPDATE ${table} SET expires = ${NOW} + ${lease} WHERE ${own} AND expires < ${NOW} + ${lease} * 0.9`,
-      // A try that fails must leave no row: that would refuse the next try, although nobody held the lock any more.
+      // A failed claim with `ifAvailable` must leave no row. That row would refuse the next such claim, although nobody
+      // holds the lock any more.
       `INSERT INTO ${table} (label, member, claim, name, expires)
         SELECT $1, $2, id, name, ${NOW} + ${lease}
         FROM (SELECT *, min(id) OVER (PARTITION BY name) AS first FROM ${claims} WHERE "isNew") c

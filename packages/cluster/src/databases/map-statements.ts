@@ -45,7 +45,7 @@ export interface MapStatements {
    * The next three statements go in front of these.
    */
   readonly save: readonly string[];
-  /** Takes as `$5` the rows that beat another value of their stamp. */
+  /** Deletes the stored values that have lost a tie of timestamps. Takes the winning rows as `$5`. */
   readonly dropTies: string;
   /** Takes a time as `$7`. Returns `copies copies`, and `writer generation at member` for the others that have saved since. */
   readonly writers: readonly string[];
@@ -87,7 +87,8 @@ export function mapStatements(
       stamp = excluded.stamp, rank = excluded.rank, expires = excluded.expires, saved = excluded.saved,
       data = excluded.data
     WHERE (excluded.stamp, excluded.rank) >= (r.stamp, r.rank)`;
-  // A row of the table of keys, so that roles that cannot create tables need no new schema.
+  // The checkpoint is a row of the table of keys, so that it needs no new table, which a role may not be allowed to
+  // create.
   const checkpoint = `$1 || ${lineFeed} || 'checkpoint'`;
   const wanted = 'saved >= CAST($4 AS bigint)';
   // Without statistics, PostgreSQL would take `label = $1` for rare, and sort all remaining rows for each page.

@@ -16,7 +16,7 @@ const MAX_SUBKEYS = 1024;
  * secret, so a rotation rewrites no row.
  */
 export class DataKey {
-  /** Can be public. */
+  /** Identifies the key, and reveals nothing about it. */
   readonly id: string;
   readonly #bytes: Buffer;
   readonly #idKey: Buffer;
@@ -31,7 +31,7 @@ export class DataKey {
     this.id = derive(bytes, 'name').toString('base64url').slice(0, ID_LENGTH);
   }
 
-  /** The key that one of the secrets opens. */
+  /** Decrypts the data key from its sealed copies. Undefined if none of the secrets opens one. */
   static unwrap(copies: string, secrets: readonly string[]): DataKey | undefined {
     for (const copy of copies.split(',')) {
       for (const secret of secrets) {
@@ -46,7 +46,7 @@ export class DataKey {
     return secrets.map((secret) => keyOfSecret(secret).seal(this.#bytes.toString('hex'))).join(',');
   }
 
-  /** The same for the same text. */
+  /** A deterministic id that hides the text: its HMAC. */
   blind(text: string): string {
     return createHmac('sha256', this.#idKey).update(text).digest('base64url').slice(0, ID_LENGTH);
   }

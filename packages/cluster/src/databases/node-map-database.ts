@@ -37,7 +37,10 @@ export class SqlMapDatabase implements MapDatabase {
   readonly #options: MapDatabaseOptions;
   readonly #secrets: readonly string[];
   #key = new DataKey();
-  /** The copies of the key that the database had at the last look, and the last that had all of this member's secrets. */
+  /**
+   * `#copies` are the sealed copies of the data key as last read. `#admitted` are the last copies that covered all of
+   * this member's secrets.
+   */
   #copies = '';
   #admitted = '';
 
@@ -179,7 +182,7 @@ export class SqlMapDatabase implements MapDatabase {
     }
   }
 
-  /** False if another member has changed the copies meanwhile. */
+  /** Replaces the sealed copies of the data key. Returns false if another member has changed them meanwhile. */
   async #rewrap(wanted: string, replaced: string): Promise<boolean> {
     const values = [this.#options.label, this.#key.id, wanted, replaced];
     const [stored] = await this.#database.transaction(this.#sql.rewrap, values);
@@ -189,7 +192,8 @@ export class SqlMapDatabase implements MapDatabase {
 
   #unwrap(copies: string): DataKey | undefined {
     const { secretComments = [] } = this.#options;
-    // A comment opens only a key that has no real secret. Otherwise a cluster with the same template could take the maps over.
+    // Release 0.1.0 could take a comment in the option `secret` for a secret. Such a comment opens only a key that has
+    // no real secret. Otherwise another cluster whose secret file has the same comment could take the maps over.
     const hasOnlyComments = copies.split(',').every((copy) => DataKey.unwrap(copy, secretComments));
     // Setting the first secret needs no rotation: the stored key is in the clear.
     return DataKey.unwrap(copies, hasOnlyComments ? secretComments : [...this.#secrets, PLAINTEXT]);
@@ -216,7 +220,7 @@ function itemOf(bytes: Buffer, left: string): StoredItem {
   return { map, key, stamp, ttlMs, leftMs, json: bytes.toString('utf8', end + 1) || undefined };
 }
 
-/** The words of the first row that starts with a tag, without that. */
+/** The words of the first row that starts with `tag`, without the tag. */
 function fieldsOf(rows: readonly string[], tag: string): readonly string[] {
   const row = rows.find((each) => each.startsWith(`${tag} `));
   return row?.split(' ').slice(1) ?? [];

@@ -37,9 +37,11 @@ const PLAIN = /^[\w "[\]{}:,.+/=@-]*$/;
 interface PostgresOptions {
   readonly pool: PostgresPool;
   readonly schema: Schema;
-  /** Makes the error for a table that cannot be used. */
+  /** Creates the error for a table that cannot be used. */
   readonly refusal: (message: string) => Error;
-  /** Whether to queue in the program's pool. Default: a connection of its own, which a busy program cannot take. */
+  /**
+   * Whether to use the program's pool. By default a dedicated connection is used, which a busy program cannot occupy.
+   */
   readonly isShared?: boolean;
 }
 
@@ -95,7 +97,7 @@ export class Postgres implements Database {
   async #query(statements: readonly string[], values: Values): Promise<readonly string[]> {
     const { pool, isShared = false } = this.#options;
     const [first = ''] = statements;
-    // Another client may take only one statement at a time.
+    // A client other than `pg` may accept only one statement in a query.
     if (!isPgPool(pool) && statements.length === 1) return await send(pool, first, [...values]);
     const literals = values.map(literal);
     const text = [PREAMBLE, ...statements]
@@ -146,13 +148,13 @@ function poolOfOne(pool: PgPool): PgPool {
   while (!Object.hasOwn(base, '_pulseQueue')) base = Object.getPrototypeOf(base);
   const options = {
     ...pool.options,
-    // It is not enumerable.
+    // The password is not enumerable, so the spread above misses it.
     ...('password' in pool.options && { password: pool.options['password'] }),
     max: 1,
     min: 0,
     idleTimeoutMillis: QUERY_TIMEOUT_MS,
     connectionTimeoutMillis: QUERY_TIMEOUT_MS,
-    // Before pg 8.7 a client cannot do that.
+    // Before pg 8.7, a client has no `unref()`, which this option needs.
     allowExitOnIdle: 'unref' in pool.Client.prototype,
   };
   const own: PgPool = new base.constructor(options, pool.Client);

@@ -1,6 +1,9 @@
 import { isEqual } from './equal.ts';
 
-/** How far an array element is looked for from its place. Without a limit, a write would take quadratic time. */
+/**
+ * How far from its index an array element is searched for in the stored array. Without a limit, a write would take
+ * quadratic time.
+ */
 const MAX_SHIFT = 16;
 
 /**
@@ -94,7 +97,7 @@ function isSubset(part: unknown, whole: unknown): boolean {
   );
 }
 
-/** Compared by depth, because under Jest plain objects come from another realm. */
+/** Tests the depth of the prototype chain, because under Jest plain objects come from another realm. */
 function isPlain(value: unknown): value is Readonly<Record<string, unknown>> {
   if (typeof value !== 'object' || value === null) return false;
   const prototype: unknown = Object.getPrototypeOf(value);

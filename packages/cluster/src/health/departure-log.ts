@@ -5,7 +5,7 @@ import type { Membership } from '../members/membership.ts';
 import type { MemberReport, ReportedDeparture } from './report.ts';
 
 const MAX_DEPARTURES = 200;
-/** Nobody can dismiss a departure at a member, so a cluster that stays smaller must stop reporting it by itself. */
+/** How long a departure is reported. Members have no command to dismiss one, so after a scale-down it has to expire. */
 const KEEP_MS = 86_400_000;
 
 interface Arrival {

@@ -5,7 +5,7 @@ import type { Feature, NotReady, Problems } from '../peers/feature.ts';
 const REPORTED_LAG_MS = 900;
 /** A peer that has reported no lag is logged as busy after this much silence. By then a dead connection has been replaced. */
 const LOGGED_SILENCE_MS = 5000;
-/** An episode ends when a member has not been busy for this long. */
+/** An *episode* is one period in which a member is busy. It ends when the member has not been busy for this long. */
 const CALM_MS = 10_000;
 
 /** Shows which members are busy: in `status()`, in a metric, and with one log line for each episode. */
@@ -14,7 +14,7 @@ export class LagReporter implements Feature {
   /** When each member that is in an episode was last busy. */
   readonly #busyAt = new Map<string, number>();
   readonly #search: { readonly hasEnded: boolean };
-  /** Once ready, a member stays so when it hears of a later newcomer. */
+  /** Whether this member has been ready. It then stays ready even if it hears of a new member that has not answered. */
   #wasReady: boolean = false;
 
   constructor(context: FeatureContext, search: { readonly hasEnded: boolean }) {
@@ -78,7 +78,7 @@ export class LagReporter implements Feature {
     for (const [member, at] of this.#busyAt) if (now - at > CALM_MS) this.#busyAt.delete(member);
   }
 
-  /** False while a silent connection could explain the lag. */
+  /** Whether a member is certainly busy. False while a dead connection could also explain its silence. */
   #isCertain(member: string, lagMs: number): boolean {
     const { id, health } = this.#context.members;
     return member === id || lagMs >= LOGGED_SILENCE_MS || health.hasAnnouncedLag(member);

@@ -6,7 +6,7 @@ import { clusterMember } from '../members/roster.ts';
 import type { ReportedMap } from '../peers/feature.ts';
 import type { ClusterStatus } from './status.ts';
 
-/** Of more jobs, a report has those that ran last. */
+/** The most jobs in a report. Those that ran last are included. */
 export const MAX_REPORTED_RUNS = 1000;
 
 /** A member's report to an observer. All strings come from another process: escape them. */

@@ -10,7 +10,7 @@ export interface Arbiter {
   report(run: RunId, outcome: Outcome): void;
   /** Undefined if no reason is known why runs should not start. */
   blockedReason(atMostOnce: boolean): BlockedReason | undefined;
-  /** The records that this process has at hand, which can be a minute old with a store. */
+  /** This process's cached records of runs. With a store, they can be a minute old. */
   recent(): readonly Run[];
   history(job: string | undefined): Promise<readonly Run[]>;
   forget(name: string): void;

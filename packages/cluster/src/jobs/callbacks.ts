@@ -14,8 +14,9 @@ const CONTEXT_FIELDS: readonly PropertyKey[] = [
 const FIRST_PARAMETER = /^(?:async\s+)?([\w$]+)\s*=>|^[^(]*\(\s*([\w$]+)\s*[,)]/;
 
 /**
- * Calls a program's jobs and its `rerun`. Both once got fewer arguments and calls, and a program written for that still runs,
- * but may do the wrong work. So each such callback that can be detected gets one warning.
+ * Calls a program's jobs and its option `rerun`. A job that takes its parameter for something other than the context,
+ * or a `rerun` that ignores the job's name, runs but may do the wrong work. Each such callback that can be detected
+ * gets one warning.
  */
 export class Callbacks {
   readonly #log: LimitedLog;

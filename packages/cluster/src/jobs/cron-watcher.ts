@@ -14,7 +14,7 @@ import type { Runner } from './runner.ts';
 /** A run of a background task that has not been reported as complete. */
 interface BackgroundRun extends RunId {
   readonly child: Child;
-  /** The child does not say when its random delay ends. */
+  /** The latest time at which the task's random delay ends. The child process does not report the real one. */
   delayEndsBy: number;
   /** node-cron can kill the child between the end of a task and `onComplete`. */
   hasEnded: boolean;
@@ -53,7 +53,10 @@ export class CronWatcher {
     if (this.#isNew(child)) child.on('disconnect', () => this.#onDisconnect(child));
   }
 
-  /** Starts an interrupted or delayed run through its task. Undefined unless the name tells which task that is. */
+  /**
+   * Returns a job that starts an interrupted or delayed run through its node-cron task. Undefined unless exactly one
+   * scheduled task has the job's name.
+   */
   rerun(id: RunId, tasks: readonly CronTask[]): Job | undefined {
     const [task, ...others] = tasks.filter(isScheduled);
     if (task === undefined || others.length > 0) return undefined;
@@ -96,7 +99,8 @@ export class CronWatcher {
     }
     task.on('task:stopped', () => {
       if (!task.options?.maxRandomDelay) return;
-      // Such a run is either cancelled or going on, so it is not waited for. It starts again only if its child ends.
+      // A run within its random delay may have been cancelled or may be running, so stop waiting for it. It starts
+      // again only if its child process ends.
       for (const run of this.#background.values())
         if (run.job === task.name && this.#clock.now() < run.delayEndsBy) this.#runner.release(run);
     });

@@ -2,7 +2,7 @@ import { AbortedError } from '@ml/runtime';
 import type { Outcome, Run } from './core/run.ts';
 import type { JobContext } from './types.ts';
 
-/** A job, however it was given to us. */
+/** A job of `run()`, `every()`, `rerun` or node-cron. */
 export type Job = (context: JobContext) => unknown;
 
 /** One attempt at a run in this process. */

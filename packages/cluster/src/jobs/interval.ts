@@ -10,7 +10,7 @@ interface IntervalOptions {
   readonly intervalMs: number;
   /** Rejects with the job's error, or with one of ours that is logged already. */
   readonly run: (dueUnixMs: number) => Promise<unknown>;
-  /** So many runs were due while this process could not look. */
+  /** Called with the number of due times that passed during a blocked event loop or a jump of the clock. */
   readonly onSkipped: (count: number) => void;
   readonly onStop: () => void;
 }
@@ -40,7 +40,7 @@ export class Interval implements JobSchedule {
     this.stop();
   }
 
-  /** Logs a failure, since nobody awaits it. */
+  /** Logs the failure of a run, since no caller awaits it. */
   report(running: Promise<unknown>): void {
     const { runtime, name } = this.#options;
     running.catch((err: unknown) => {
@@ -55,7 +55,7 @@ export class Interval implements JobSchedule {
     return Math.floor(runtime.clock.unixMs() / intervalMs) * intervalMs;
   }
 
-  /** After a pause or a step of the clock, only the latest run is made up. */
+  /** Sets the timer for the next due time. After a pause or a jump of the clock, only the latest missed run starts. */
   #wait(): void {
     const { runtime, intervalMs, run, onSkipped } = this.#options;
     const leftMs = this.#lastDue + intervalMs - runtime.clock.unixMs();

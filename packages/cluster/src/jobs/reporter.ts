@@ -7,7 +7,7 @@ import { isComplete, isSuccess, type Run, type RunId } from './core/run.ts';
 import { HISTORY_RUNS } from './core/run-table.ts';
 import type { JobRun } from './types.ts';
 
-/** Further job names share one series. */
+/** The most job names that get a metric series of their own. Further names share one. */
 const MAX_NAMES = 500;
 const OTHER = '(other)';
 const LOG_INTERVAL_MS = 60_000;
@@ -98,7 +98,7 @@ export class Reporter {
     this.#limitedLog.warn({ ...fieldsOf(run), reason }, 'scheduled runs are delayed');
   }
 
-  /** Takes any record. */
+  /** Updates the job's time of last success, if the record is a success. */
   see({ job, state, endedAt }: Run): void {
     if (!isSuccess(state)) return;
     const name = this.#labelOf(job);

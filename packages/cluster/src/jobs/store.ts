@@ -1,6 +1,6 @@
 import type { Claim, Report, Run } from './core/run.ts';
 
-/** Whose runs a call is about. */
+/** The cluster and the member on whose behalf the store is called. */
 export interface Scope {
   /** The label of the cluster. */
   readonly label: string;

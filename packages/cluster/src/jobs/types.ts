@@ -87,8 +87,8 @@ export type AnyOnceOptions = OnceOptions<[JobContext]>;
 /** Options of {@link Once.every}. */
 export interface EveryOptions {
   /**
-   * At the start, makes up the latest run if no process was there for it. A job that has never run waits for its first
-   * due time. Needs a store. Default false.
+   * At the start, runs the latest due run if no process was running at its due time. A job that has never run waits for
+   * its first due time. Needs a store. Default false.
    */
   readonly catchUp?: boolean | undefined;
 }

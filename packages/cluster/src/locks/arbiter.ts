@@ -11,7 +11,10 @@ export interface LockClaim {
 /** What becomes of a claim. After any event but `granted`, the arbiter has forgotten it. */
 export type LockEvent =
   | { readonly type: 'granted'; readonly id: number; readonly token?: number }
-  /** `taken`: the answer to `ifAvailable`. `full`: there are too many claims. `lost`: it was held. */
+  /**
+   * `taken`: a claim with `ifAvailable` found a holder. `full`: there are too many claims. `lost`: a held lock was
+   * lost.
+   */
   | { readonly type: 'taken' | 'full' | 'lost' | 'released'; readonly id: number };
 
 /** Decides who holds each lock: a quorum of the processes, or a store. */

@@ -3,7 +3,10 @@ import type { Feature, HandoverTime, Problems } from '../peers/feature.ts';
 import { LockService } from './locks.ts';
 import type { Locks, LocksOptions } from './types.ts';
 
-/** Releases get this long even when handlers have used up the time. Otherwise the next holder would wait for a lease. */
+/**
+ * The least time for releasing locks in a shutdown, even if handlers have used up its timeout. Otherwise the next
+ * holder would wait for the lease to end.
+ */
 const MIN_HANDOVER_MS = 250;
 
 /** The locks of a member, which do nothing until the program calls `locks()`. */

@@ -5,7 +5,10 @@ import { HANDSHAKE_TOPIC, STORE_VERSION } from './protocol.ts';
 
 /** How long the first grants wait for the members' answers. */
 const HANDSHAKE_MS = 2000;
-/** How long a rival that was lost without proof of its end may still hold locks. It is the longest default lease. */
+/**
+ * How long a member without a store may still hold locks after gossip has lost it, unless its end is proved. This is
+ * the longest default lease.
+ */
 const SILENT_MS = 30_000;
 
 /**

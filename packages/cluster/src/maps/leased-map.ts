@@ -2,8 +2,8 @@ import { checkKey } from '../arguments.ts';
 import type { MapReplica } from './replica.ts';
 
 /**
- * A map whose reads find every write that is committed, on whichever member. Its methods are synchronous, so call them
- * when `MapReplica.leasing()` has nothing to wait for, or that has resolved.
+ * A map whose reads see every committed write of any member. Its reads are synchronous, so first await
+ * `MapReplica.leasing()`, if that returns a promise.
  */
 export class LeasedMap<T> {
   readonly #replica: MapReplica;
@@ -53,7 +53,9 @@ export class LeasedMap<T> {
     return this.#replica.committed(this.#name, key);
   }
 
-  /** Commits the value of a key as it is here, although another member may have written it. Undefined if there is none. */
+  /**
+   * Commits this member's current value of a key, even if another member wrote it. Undefined if the key has no value.
+   */
   recommit(key: string): Promise<unknown> | undefined {
     if (!this.has(key)) return undefined;
     this.touch(key, this.leftMs(key));

@@ -1,7 +1,7 @@
 import { sleep } from '@ml/runtime';
 import type { FeatureContext } from '../peers/context.ts';
 
-/** A longer step has waited for something else than the garbage collector. */
+/** The longest pause. A step that took longer was waiting for something other than the garbage collector. */
 const MAX_PAUSE_MS = 2000;
 
 /**

@@ -39,7 +39,7 @@ export class Provenance {
     this.#lineage = { current: [id, now, now + 1], past: [], hasSiblings };
   }
 
-  /** The table replicates with a peer of this lineage. */
+  /** Merges the lineage of a peer with which the table now replicates. */
   join(lineage: Lineage | undefined): void {
     if (lineage !== undefined) this.#lineage = mergeLineages(this.lineage ?? lineage, lineage);
   }
@@ -49,7 +49,10 @@ export class Provenance {
     this.#lineage &&= withTimelines(this.#lineage, timelines);
   }
 
-  /** Call it regularly while the table has entries: a jump of the write clock costs the time since the last call. */
+  /**
+   * Extends the history up to now, and returns it. Call it regularly while the table has entries, because a jump of the
+   * write clock drops the period since the last call from the history.
+   */
   read(): History {
     const [now, to] = [this.#clock.now(), this.#writeClock.read()];
     // Only time that has passed counts, not what the write clock has skipped.
@@ -59,12 +62,12 @@ export class Provenance {
     return this.#history;
   }
 
-  /** The table now has all that a copy with this history had. */
+  /** Adds the history of a copy whose items the table now has. */
   add(history: History): void {
     this.#history = mergeHistories(this.#history, history);
   }
 
-  /** The table has missed a write, so a key that it lacks proves nothing. */
+  /** Forgets the history, because the table has missed a write. A key that it lacks is then no evidence of a delete. */
   clear(): void {
     this.#history = NO_HISTORY;
     this.#readAt = this.#clock.now();

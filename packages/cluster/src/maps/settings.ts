@@ -28,7 +28,10 @@ export interface MapSettings {
   readonly loadTimeoutMs: number;
 }
 
-/** A load timeout that was not given stays undefined, because only the default runs on the progress clock. */
+/**
+ * The settings with their defaults. `loadTimeoutMs` stays undefined if it was not given, because only its default grows
+ * under load.
+ */
 export type ResolvedMapSettings = Omit<MapSettings, 'loadTimeoutMs'> & Partial<MapSettings>;
 
 const DEFAULTS: ResolvedMapSettings = {

@@ -1,7 +1,7 @@
 import { optionRules } from '@ml/runtime/internal';
 import { checkStopOptions } from '../arguments.ts';
 
-/** As long as a request may take by default, so that no such caller is still waiting afterwards. */
+/** Equal to the default timeout of a request, so that no caller with that default is still waiting after a leave. */
 const DEFAULT_TIMEOUT_MS = 5000;
 
 /** Options of `Cluster.leave`. */

@@ -6,7 +6,7 @@ import { fnv1aOfText } from '@ml/wire/internal';
  * have to agree.
  */
 export class Owners<T extends { readonly id: string }> {
-  /** With the hashes of their ids, which take most of the time of a lookup. */
+  /** The members with the hashes of their ids, which would otherwise take most of a lookup's time. */
   readonly #members: readonly { readonly member: T; readonly idHash: number }[];
 
   /** @param members sorted by id, so that all agree if two have the same score */

@@ -6,7 +6,7 @@ import { Owners } from './rendezvous.ts';
 /** Length of the random part at the end of the id of our members: a dash and eight digits. */
 const SUFFIX_LENGTH = 9;
 
-/** The units of failure that a member is in. */
+/** The failure domains of a member. */
 export interface Place {
   /** Its option `zone`, or else its host. */
   readonly zone: string;

@@ -3,23 +3,26 @@ import { type OptionRules, optionRules, withoutUndefined } from '@ml/runtime/int
 import { checkRules } from '../arguments.ts';
 import { Headroom, type Heap } from './headroom.ts';
 
-/** What can wait for one member, however full the other queues are. */
+/** The bytes that can always be queued for one member, however full the other queues are. */
 export const MIN_QUEUE_BYTES: number = 16 * 1024 * 1024;
 /** Data that cannot be evicted may take this share of the budget. The rest is left to caches and counters. */
 const KEPT_SHARE = 0.9;
-/** What other members have accepted is stored up to this share, so that replicas converge after writes that crossed. */
+/**
+ * Writes of other members are stored up to this share of the budget, so that replicas converge after concurrent writes
+ * near the limit.
+ */
 const REPLICATED_SHARE = 1.2;
 /** The default budget, as a share of the heap limit. */
 const HEAP_SHARE = 0.8;
 /**
- * This share of the heap is granted unless the heap is certain to run out. Caches and counters never get more by default,
- * because they would fill any room.
+ * The *sure budget*: the share of the heap that the state gets unless the heap is certain to run out. By default,
+ * caches and counters never get more, because they would fill any room.
  */
 const SURE_HEAP_SHARE = 0.6;
 /**
- * Beyond that, writes and then replication stop when the whole heap is this full. From 75 % of a small heap on, V8 collects garbage
- * without pause, and from 80 % on it ends a process for that. Each member measures other garbage, so with a smaller gap one would
- * refuse to replicate what another has accepted.
+ * Beyond the sure budget, writes and then replication stop when the whole heap is this full. V8 collects garbage
+ * continuously from 75 % of a small heap on, and ends such a process from 80 % on. The two limits are far apart because
+ * each member measures a different amount of garbage, and none must refuse to replicate what another has accepted.
  */
 const FULL_FOR_WRITES = 0.72;
 const FULL_FOR_REPLICATION = 0.89;
@@ -32,18 +35,18 @@ const FULL_WHILE_RESIZING = 0.93;
 const GROWTH_AFTER_LOADING = 0.01;
 const FULL_AFTER_LOADING = 0.78;
 /**
- * The limit of all writes to stored maps. Comparing them with a database, or filling one, takes sets of all entries: with small
- * items 5 % of the heap, which has to stay below 80 %.
+ * How full the heap may be for writes if the maps are persisted. Comparing them with a database, or filling one, needs
+ * sets of all entries. With small items those take 5 % of the heap, and the total has to stay below 80 %.
  */
 const FULL_WITH_DATABASE = 0.73;
 /** Caches and counters may fill this share of the sure budget, however large the rest is. */
 const MIN_EVICTABLE_SHARE = 0.05;
-/** Up to this share of the sure budget, the estimate of the headroom only warms up. */
+/** Up to this share of the sure budget, the headroom is only sampled, and limits nothing. */
 const WARM_UP_SHARE = 0.75;
 /** A state within these shares of the heap is never refused for what the rest of the program takes. */
 const SMALL_FOR_WRITES = 0.05;
 const SMALL_FOR_REPLICATION = 0.06;
-/** A single sample after a collection can be full of new garbage. */
+/** How many major collections must agree before the heap counts as full. A single sample can be full of new garbage. */
 const CERTAIN_AFTER_COLLECTIONS = 3;
 const BEYOND_LATIN_1 = /[^\0-\xff]/;
 
@@ -76,7 +79,9 @@ export class MemoryBudget {
   readonly #sureBytes: number;
   /** Undefined if the program has set `maxBytes`. */
   readonly #headroom: Headroom | undefined;
-  /** Errs towards room, and so may overrule the sure budget. */
+  /**
+   * A second, optimistic estimate of the headroom. If even this one finds the heap full, it overrules the sure budget.
+   */
   readonly #ceiling: Headroom | undefined;
   readonly #heap: Heap | undefined;
   readonly #heapLimitBytes: number;
@@ -155,7 +160,10 @@ export class MemoryBudget {
     );
   }
 
-  /** Whether the heap is so full that V8 spends most of a bulk load collecting garbage. An estimate would tell that too late. */
+  /**
+   * Whether the heap is so full that V8 spends most of a bulk load collecting garbage. It reads the heap directly,
+   * because the estimates would notice too late.
+   */
   get isTight(): boolean {
     return (this.#heap?.used().oldBytes ?? 0) > FULL_AFTER_LOADING * this.#heapLimitBytes;
   }

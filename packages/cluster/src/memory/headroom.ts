@@ -2,7 +2,7 @@
 const SAMPLE_SHARE = 1 / 256;
 
 export interface Heap {
-  /** Of V8's old generation, where all that lasts ends up. */
+  /** The limit of V8's old generation, which holds all long-lived objects. */
   readonly limitBytes: number;
   /** What each generation holds, garbage included. */
   readonly used: () => { readonly oldBytes: number; readonly youngBytes: number };
@@ -55,7 +55,8 @@ export class Headroom {
       this.#afterCollections = [...this.#afterCollections.slice(1), oldBytes - stateBytes];
       this.#restBytes = Math.max(this.#restBytes, Math.min(...this.#afterCollections));
     }
-    // The newest state is still in the young generation. Without that, a flood of writes would look like room.
+    // Count the young generation too, which holds the newest state. Otherwise a burst of writes would look like free
+    // room.
     this.#restBytes = Math.min(this.#restBytes, oldBytes + youngBytes - stateBytes);
     this.#oldBytes = oldBytes;
     this.#stateBytes = stateBytes;

@@ -9,7 +9,7 @@ export interface RequestOptions {
 
 /** As {@link RequestOptions}, for a feature's own requests. */
 export interface FeatureRequestOptions extends RequestOptions {
-  /** Replaces the default of `timeoutMs`, and runs on the progress clock as that does. */
+  /** Replaces the default of `timeoutMs`. Like that default, it grows while members are busy. */
   readonly defaultTimeoutMs?: number;
 }
 
@@ -24,7 +24,9 @@ export interface Subscription extends Disposable {
 
 /** How a feature sends one message to several members. */
 export interface MulticastOptions {
-  /** For a protocol with acknowledgements of its own: the message does not test the link. */
+  /**
+   * For a protocol with its own acknowledgements. The transport then expects no prompt acknowledgement of the message.
+   */
   readonly isRoutine?: boolean | undefined;
   /** What warnings and `dropped` events name in place of the topic. */
   readonly lossTopic?: string;

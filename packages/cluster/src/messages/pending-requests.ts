@@ -13,7 +13,10 @@ export interface Pending {
   readonly to: string;
   readonly topic: string;
   readonly timeoutMs: number;
-  /** On the progress clock if the timeout is a default, and else on the monotonic clock. */
+  /**
+   * By `Health.clock`, which slows while members are busy, if the timeout is a default. Otherwise by the monotonic
+   * clock.
+   */
   readonly deadline: number;
   readonly isDefault: boolean;
   readonly resolve: (answer: unknown) => void;

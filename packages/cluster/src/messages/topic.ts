@@ -54,7 +54,7 @@ export function typedTopic<Input, Output, AnswerInput, Answer>(
     options.answer && parser(options.answer, `the answer for ${JSON.stringify(name)}`);
   const check = (data: Input): Input => {
     const parsed = parseData(data);
-    // Too late for the caller. The receiver logs it.
+    // An asynchronous schema fails too late for the caller. The receiver logs the invalid data.
     if (parsed instanceof Promise) parsed.catch(() => {});
     return data;
   };

@@ -1,8 +1,8 @@
 import type { Timers } from '@ml/runtime';
 
 /**
- * Runs the features' batching together, when the event loop has handled the I/O of its current turn. So all that they send
- * to a member shares one write, and a write costs more than the rest of a small message.
+ * Runs the features' batching tasks together, after the I/O of the current event-loop turn. All that they send to a
+ * member then shares one socket write, which is the main cost of a small message.
  */
 export class TurnEnd {
   readonly #timers: Timers;

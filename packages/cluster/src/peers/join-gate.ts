@@ -14,7 +14,10 @@ export interface JoinGateOptions {
   readonly waitingFor: () => string | undefined;
 }
 
-/** Holds calls back until the member has met its cluster or counts as the first. Before that, it would own every key and find each absent. */
+/**
+ * Holds calls back until the member has joined its cluster or counts as the first. Before that, it would own every key,
+ * and read every key as absent.
+ */
 export class JoinGate {
   readonly #options: JoinGateOptions;
   #isOpen: boolean = false;

@@ -7,7 +7,7 @@ import { replicasOf } from './core/view.ts';
 import { decodeEntries, encodeEntry, listOf, topicOf, type WireEntry } from './protocol.ts';
 import type { ShardPeers } from './shard-peers.ts';
 
-/** How long increments are collected. */
+/** How long increments are batched before they go to the backups. */
 const DELAY_MS = 50;
 const RETRY_MS = 20;
 /** The size of a message, by the table's estimate. */
@@ -22,7 +22,7 @@ export interface ShardParts {
   readonly keyOf: (id: string) => string;
 }
 
-/** It gets false if its operation has to be asked for again. */
+/** Called with true when the backups have a change, or with false if its operation must be retried. */
 type Waiter = (isConfirmed: boolean) => void;
 
 /** A change that the backups lack. */
@@ -47,11 +47,11 @@ export class Backups {
   readonly #inFlight = new Set<Batch>();
   /** For each id, the change with its latest write, until the backups have confirmed that. */
   readonly #writes = new Map<string, Change>();
-  /** Ids whose change was not confirmed before this member lost their key. */
+  /** Ids whose change was still unconfirmed when their key moved to another owner. */
   readonly #orphans = new Set<string>();
   #isFlushQueued: boolean = false;
   #timer: Timer | undefined;
-  /** While the turns are long: resolves when the increments of this one have been sent. */
+  /** Set while event-loop turns are long. Resolves when this turn's increments have been sent. */
   #sent: Promise<boolean> | undefined;
 
   constructor(parts: ShardParts) {
@@ -80,7 +80,7 @@ export class Backups {
     return new Set([...this.#orphans, ...this.#unsent.keys(), ...sent]);
   }
 
-  /** A shard handover has delivered all entries. */
+  /** Called when a handover has delivered all entries to their new owners. */
   onHandedOver(): void {
     this.#orphans.clear();
   }
@@ -93,7 +93,8 @@ export class Backups {
       this.#timer ??= runtime.timers.after(DELAY_MS, () => this.#flush());
       return;
     }
-    // The answers wait for this, or a crash would lose the hits of several long turns.
+    // Answers to increments wait for this promise. Otherwise a crash would lose the acknowledged increments of several
+    // long turns.
     this.#sent ??= new Promise((resolve) => {
       messages.turnEnd.add(() => {
         this.#sent = undefined;
@@ -123,7 +124,7 @@ export class Backups {
     return new Promise((resolve) => change.waiters.push(resolve));
   }
 
-  /** Another member has served these keys too, so no write that is under way may be confirmed. */
+  /** Fails all writes that wait for a backup, because another member has served the same keys meanwhile. */
   refuseWaiters(): void {
     const sent = [...this.#inFlight].flatMap(({ changes }) => changes);
     for (const change of [...this.#unsent.values(), ...sent]) answer(change, false);
@@ -211,7 +212,10 @@ export class Backups {
     }
   }
 
-  /** Refuses a sender that is not the owner here: another member may be serving its keys. */
+  /**
+   * Stores an owner's changes. Refuses them if the sender is not the owner in this member's view, since another member
+   * may be serving those keys.
+   */
   #accept(data: unknown, from: ClusterMember): boolean {
     const { context, peers, table, keyOf } = this.#parts;
     const now = peers.now();

@@ -9,19 +9,21 @@ import { RETRY_LIMIT_MS } from './retries.ts';
 const MAX_IDS_LENGTH = 16_384;
 /** Operations on a larger value travel alone. */
 const MAX_VALUE_BYTES = 1024;
-/** The values that one batch may take. Its answers have to fit into one message. */
+/**
+ * The most bytes that the `take` operations of one batch may return, since the answers have to fit into one message.
+ */
 const MAX_TAKEN_BYTES = 1024 * 1024;
 /** An answer can wait for a backup, which can wait for a rebalance. */
 const LIMITS = { defaultTimeoutMs: RETRY_LIMIT_MS } as const;
 
 interface Batch {
   readonly ids: string[];
-  /** Undefined where it is the same as the one before. */
+  /** The operation for each id, or undefined if it equals the previous one. */
   readonly operations: unknown[];
   readonly waiters: { resolve(reply: unknown): void; reject(error: unknown): void }[];
   last: Operation | undefined;
   length: number;
-  /** The number of the attempts in it. */
+  /** The batch's attempt number: see `Origin.attempt`. */
   readonly attempt: number;
 }
 
@@ -58,7 +60,7 @@ export class Batches {
         if (operations[at]) operation = decodeOperation(operations[at]);
         if (operation?.type === 'take' && ids.length > 1) {
           takenBytes += server.valueBytesOf(id);
-          // The next attempt travels alone.
+          // The caller retries a refused operation in a request of its own.
           if (takenBytes > MAX_TAKEN_BYTES) return REFUSED;
         }
         return operation === undefined ? REFUSED : server.serve(id, operation, origin);
@@ -67,7 +69,10 @@ export class Batches {
     });
   }
 
-  /** An owner that returns must not take the later attempts as proof that it has counted this one. */
+  /**
+   * Starts a new epoch of attempt numbers (see `EPOCH_SIZE`). If the owner returns, a later number then does not imply
+   * that it has counted the lost attempt.
+   */
   onAnswerLost(attempt: number): void {
     const epoch = epochOf(this.#lastNumber);
     if (epochOf(attempt) === epoch) this.#lastNumber = (epoch + 1) * EPOCH_SIZE;

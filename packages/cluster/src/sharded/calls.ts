@@ -6,10 +6,16 @@ import { valueBytes } from './core/value.ts';
 import { isValue, topicOf } from './protocol.ts';
 import type { ShardedStore } from './sharded-store.ts';
 
-/** Writes that have ended are acknowledged after this time, or when they have taken this much: it stays in their records. */
+/**
+ * Ended writes are acknowledged after this time, or sooner once `take` has returned `MAX_TAKEN_BYTES`. The owners keep
+ * those values in completion records until then.
+ */
 const DELAY_MS = 1000;
 const MAX_TAKEN_BYTES = 256 * 1024;
-/** This many writes are acknowledged as soon as none is open. Until then, each write to their keys copies their records to the backups. */
+/**
+ * After this many writes, they are acknowledged as soon as none is open. Until then, each write to their keys also
+ * copies their completion records to the backups.
+ */
 const BURST = 100;
 
 /** Numbers this member's writes, and tells all members which have ended, so that their completion records can go. */
@@ -17,7 +23,7 @@ export class Calls {
   readonly #context: FeatureContext;
   readonly #store: ShardedStore;
   readonly #topic: string;
-  /** The oldest first. */
+  /** The sequence numbers of the open writes, the oldest first. */
   readonly #open = new Set<number>();
   #lastSequence = 0;
   #acknowledged = 0;
@@ -39,7 +45,7 @@ export class Calls {
     return { caller: this.#context.members.id, sequence: this.#lastSequence };
   }
 
-  /** The write has its answer, or is not repeated any more. */
+  /** Ends a write that has been answered, or that will not be retried. */
   end({ sequence }: Call, result: unknown): void {
     this.#open.delete(sequence);
     if (isValue(result)) this.#takenBytes += valueBytes(result);
@@ -64,7 +70,8 @@ export class Calls {
     this.#takenBytes = 0;
     messages.multicast(others, this.#topic, oldest - 1);
     this.#onEnded(members.id, oldest - 1);
-    // An owner refuses an open write for as long as it has a wrong number, or the record of a large value, from this member.
+    // Repeat the acknowledgement while writes are open. An owner refuses them as long as it has a wrong sequence
+    // number, or the completion record of a large value, from this member.
     if (this.#open.size > 0) this.#acknowledgeSoon();
   }
 

@@ -29,11 +29,14 @@ export class ShardedClient {
   readonly fills: Fills;
   readonly #context: StoreContext;
   readonly #calls: Calls;
-  /** The number of operations without an answer, and the last such write of each id. One for all clients of a store. */
+  /**
+   * The number of unanswered operations, and the last unanswered write of each id. All clients of a store share this
+   * object.
+   */
   readonly #open: { count: number; readonly writes: Map<string, Promise<unknown>> };
   /** 0: only the default timeouts apply. */
   #timeoutMs = 0;
-  /** The same object each time, so that a batch holds it once. */
+  /** The last increment. Reusing the object lets a batch encode it only once. */
   #increment: Increment = { type: 'increment', by: 1, ttlMs: 0 };
 
   /** @throws {HandlerExistsError} when this member has a store of that name */
@@ -137,7 +140,8 @@ export class ShardedClient {
     amend?: Amend,
   ): Promise<T> {
     const stamp = this.#context.members.writeClock.read();
-    // Without backups and tombstones, an owner that has applied a write either answers or takes it along.
+    // A store without backups and tombstones needs no completion records: an owner that has applied a write either
+    // answers, or loses the write in its crash.
     const call = this.store.table.options.keepsTombstones ? this.#calls.begin() : undefined;
     let result: T | undefined;
     try {
@@ -238,7 +242,10 @@ export class ShardedClient {
   }
 }
 
-/** Marks the error and keeps its class, which programs test for. The calls of a batch share one. */
+/**
+ * Marks an error as leaving the write's outcome unknown. It changes the error in place, because programs test for its
+ * class. The calls of a batch share one error, which is marked only once.
+ */
 function withUnknownOutcome(error: unknown): unknown {
   if (!(error instanceof Error) || error instanceof OverloadedError || 'outcome' in error)
     return error;

@@ -12,8 +12,9 @@ export interface LoadNotice extends Disposable {
 }
 
 /**
- * An owner that loads one of its own keys tells the other members first. If the loader blocks until the owner is evicted,
- * the lease is out of reach, and each waiter would load and block in turn.
+ * Lets an owner tell the other members before it runs the loader of a `fill` for one of its own keys. If the loader
+ * blocks the event loop until the owner is declared dead, the others cannot see its lease. Without the notice, each
+ * waiting caller would then run the loader and block in turn.
  */
 export class LoadNotices {
   /** The lease of each announced load, by id. A member deletes it when it writes that id. */
@@ -38,7 +39,7 @@ export class LoadNotices {
     });
   }
 
-  /** Undefined if another member owns the key. Never rejects. */
+  /** Announces a load to all members. Returns undefined if another member owns the key. Never rejects. */
   async announce(id: string, token: string): Promise<LoadNotice | undefined> {
     const { context, peers, keyOf } = this.#parts;
     const { members, messages } = context;
@@ -50,7 +51,8 @@ export class LoadNotices {
       const answers = await Promise.allSettled(view.members.map(ask));
       return answers.every((answer) => answer.status === 'fulfilled' && answer.value === true);
     };
-    // A notice that arrives late could follow a write.
+    // The notice counts only if all members confirm it in time. One that arrives late could follow a write that it
+    // would then hide.
     const isKnown = await askAll('begin', CONFIRM_MS + members.health.extraMs('acknowledgement'));
     return {
       isUnwritten: async () => isKnown && view.digest === peers.view.digest && askAll('check'),

@@ -39,7 +39,11 @@ const INCREMENT_RULES = {
   by: [Number.isFinite, 'a finite number'],
 } as const;
 
-/** The handles of one name share a store. @throws {ClusterOptionsError} */
+/**
+ * Opens a sharded map. All handles with the same name share one store.
+ *
+ * @throws {ClusterOptionsError}
+ */
 export function shardedMap<T>(
   context: StoreContext,
   name: string,
@@ -83,7 +87,7 @@ class ShardedHandle<T> implements ShardedMap<T> {
   }
 
   async get(key: string, options?: ShardedCallOptions): Promise<T | undefined> {
-    // The map gives back what it was given.
+    // The cast is safe if the map is written only with values of this type.
     return (await this.#checkedClient('get', options).get(idOf(key))) as T | undefined;
   }
 

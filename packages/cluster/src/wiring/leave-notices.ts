@@ -3,7 +3,10 @@ import type { FeatureContext } from '../peers/context.ts';
 
 /** The topic by which a member says that it is about to leave. */
 const TOPIC = '@ml/leaving';
-/** The data of its last message on that topic, which gets a little time even after the deadline. */
+/**
+ * The data of a leaving member's last message on that topic. That message gets `MIN_FAREWELL_MS` even after the
+ * deadline.
+ */
 const FAREWELL = 'farewell';
 const MIN_FAREWELL_MS = 250;
 /** How long a leaving member waits for the others to confirm the first message. */
@@ -34,7 +37,7 @@ export class LeaveNotices {
     const endsAt = runtime.clock.now() + limitMs;
     this.#leavesAt = endsAt;
     members.part(members.id);
-    // Messages of one member arrive in order: after its answer, no request about a key of ours comes from it.
+    // A member's messages arrive in order, so after its answer it sends no further request about our keys.
     await messages.askAll(TOPIC, undefined, Math.min(limitMs, ANNOUNCE_LIMIT_MS));
     messages.drain();
     while (messages.running > 0 && !signal.aborted) {

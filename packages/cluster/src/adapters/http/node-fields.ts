@@ -75,7 +75,7 @@ export function restoreClient(request: IncomingMessage): () => void {
 }
 
 export function removeFields(request: IncomingMessage, ...names: readonly string[]): void {
-  // Node derives these two from the raw fields on first use, so they go first.
+  // Node derives `headers` and `headersDistinct` from `rawHeaders` on first use, so edit them before `rawHeaders`.
   for (const name of names) {
     delete request.headers[name];
     delete request.headersDistinct?.[name];

@@ -24,7 +24,8 @@ export function exchange(
       resolve(answer);
     });
     upstream.on('close', () => {
-      // After an early response nobody wants the rest of the body, but the client's next request comes behind it.
+      // After an early response, discard the rest of the body, because the client's next request follows it on the
+      // connection.
       request.unpipe().resume();
       if (!isAnswered) reject(new RangeError('the connection closed before a response'));
     });

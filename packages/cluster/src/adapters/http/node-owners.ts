@@ -15,7 +15,7 @@ export interface KeyOwner {
 export class KeyOwners {
   readonly #cluster: Cluster;
   readonly #portOf: PortOf;
-  /** The place of each member in the order of withdrawals. Infinity while it has a port. */
+  /** For each member that has had a port, the order in which it withdrew that port. Infinity while it still has one. */
   readonly #withdrawals = new Map<string, number>();
   #count = 0;
 
@@ -46,7 +46,7 @@ export class KeyOwners {
       else if (this.#withdrawals.get(member.id) === Infinity)
         this.#withdrawals.set(member.id, ++this.#count);
     } catch (_thrownAgainForEachRequest) {
-      // Nobody could catch it here.
+      // The option `port` has thrown. It throws again for each request, where the error is reported.
     }
   }
 

@@ -53,7 +53,10 @@ export interface NextInternals {
   isOnDemand(context: FileCacheContext): boolean;
   /** Whether such a request has the option `unstable_onlyGenerated`. */
   isOnlyGenerated(context: FileCacheContext): boolean;
-  /** Next.js 16.0 keeps this apart from the entry, and without it would render a page again after a second. */
+  /**
+   * Sets when a page becomes stale. Next.js 16.0 stores that apart from the entry, and would otherwise render the page
+   * again after a second.
+   */
   setCacheControl(key: string, cacheControl: unknown): void;
   /** Whether `getStaticProps` found nothing for this page during the build. */
   wasNotFound(path: string): boolean;

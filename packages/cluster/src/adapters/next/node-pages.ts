@@ -4,7 +4,7 @@ import { LimitedLog, timeoutSignal, untilAborted } from '@ml/runtime/internal';
 import type { Cluster } from '../../api.ts';
 import type { ShardedMap } from '../../sharded/types.ts';
 
-/** How long a request waits for a replica that does not answer, on the progress clock. */
+/** How long a request waits for a replica that does not answer. The wait grows while members are busy. */
 export const PEER_TIMEOUT_MS = 2000;
 const MAX_BYTES = 64 * 1024 * 1024;
 const LOG_INTERVAL_MS = 60_000;

@@ -52,7 +52,10 @@ type PublishingCache = NextInternals['FileCache'] & {
 export function publishingCache(next: NextInternals, replicas: Replicas): PublishingCache {
   /** When each adopted page was rendered. Its `revalidate` counts from then. */
   const renderedAt = new WeakMap<object, number>();
-  /** Keys for which `res.revalidate()` awaits a render. If a visitor's render is under way, it joins that one. */
+  /**
+   * The keys for which `res.revalidate()` awaits a render. If a visitor's render is under way, Next.js waits for that
+   * instead of starting another.
+   */
   const demanded = new Set<string>();
   const replacedAt = (key: string): number | undefined =>
     next.tagsManifest.get(tagOfEntry(key))?.expired;
@@ -121,7 +124,10 @@ export function publishingCache(next: NextInternals, replicas: Replicas): Publis
       ]);
     }
 
-    /** Only the Pages Router's are adopted: a page of the App Router has tags, which may have been revalidated since. */
+    /**
+     * The entry that replaces a revalidated one. Only pages of the Pages Router are taken from other replicas, because
+     * a page of the App Router has tags, which may have been revalidated since.
+     */
     async #replacement(key: string, context: EntryContext): Promise<CacheEntry | null> {
       const page = context.kind === 'PAGES' && (await replicas.pageOf(tagOfEntry(key)));
       // After a plain miss, Next.js would store the build's 404 again.

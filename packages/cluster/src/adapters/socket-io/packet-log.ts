@@ -6,7 +6,10 @@ const MAX_PACKETS = 100_000;
 const MAX_BYTES = 64 * 2 ** 20;
 /** How far back a disconnect looks for the last packet of its client. */
 const MAX_SCAN = 10_000;
-/** How much earlier than a session a packet may arrive, and still have missed the session's server. */
+/**
+ * A packet that arrives here up to this long before the record of a disconnect may not have reached the client's server
+ * by then.
+ */
 const SKEW_MS = 1000;
 
 /** A broadcast that a client may have missed. */
@@ -96,7 +99,10 @@ export class PacketLog {
       : entries.slice(index + 1).filter((entry) => isFor(recipient, entry));
   }
 
-  /** What a server had not seen when it was at `position`, at the time `at`. Undefined if the log may lack some of it. */
+  /**
+   * The packets for a recipient that another server had not seen at the time `at`, when it was at `position`. Undefined
+   * if this log may lack some of them.
+   */
   beyond(position: Position, at: number, recipient: Recipient): readonly Entry[] | undefined {
     if (this.#lostAt >= at - SKEW_MS) return undefined;
     const seen = new Map(position);

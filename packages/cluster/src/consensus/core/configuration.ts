@@ -16,14 +16,18 @@ export interface Member extends Peer {
 
 /** A process that is not in this group, and could be in another. */
 export interface Outsider extends Peer {
-  /** A group has gone on without it, so a later bootstrap need not outnumber it again, unless gossip or discovery shows it. */
+  /**
+   * Whether a group has already started without this process. A later group then need not outnumber it, unless gossip
+   * or discovery lists it again.
+   */
   readonly wasOutnumbered: boolean;
 }
 
 /**
- * - `forming`: grants nothing until its members outnumber the outsiders that may be alive.
- * - `running`: grants. So may another group, behind a partition.
- * - `proven`: it has no outsiders, so no other group can be proven.
+ * The stages of a group, from the weakest. To *grant* is to hand out a run of a job, or a lock.
+ * - `forming`: the group grants nothing until its members outnumber the outsiders that may be alive.
+ * - `running`: the group grants, but another group may do so too behind a partition.
+ * - `proven`: the group has no outsiders, so no other group can become proven.
  */
 export const STAGES = ['forming', 'running', 'proven'] as const;
 export type Stage = (typeof STAGES)[number];
@@ -63,7 +67,7 @@ export function minimumOf({ voters = 1 }: { readonly voters: number | undefined 
   return majority(voters);
 }
 
-/** Everyone whom a successor of this group has to account for. */
+/** The members and outsiders of a group. The group that replaces it starts with these as its outsiders. */
 export function peersOf({ members, outsiders }: Configuration): Outsider[] {
   const former = members.map(({ voter: _, ...peer }) => ({ ...peer, wasOutnumbered: false }));
   return [...former, ...outsiders];

@@ -9,7 +9,10 @@ export interface ConsensusOptions {
   readonly address: string;
   /** The option `voters`, if the program has set it. */
   readonly voters: number | undefined;
-  /** The application can use only a proven group, so no other is founded while a proven one may come back. */
+  /**
+   * Whether the application needs a proven group (see `STAGES`). If so, no new group is founded while a proven one may
+   * return.
+   */
   readonly needsProof: boolean;
   readonly random: Random;
   /** Whether a member is known to be alive although it answers late. Default: none is. */
@@ -21,7 +24,9 @@ export type Effect =
       readonly type: 'send';
       readonly to: readonly string[];
       readonly message: Message;
-      /** The core would notice its loss, so the transport need not watch it. */
+      /**
+       * Whether the core itself notices the loss of this message, so that the transport need not track its delivery.
+       */
       readonly isRoutine?: boolean;
     }
   | { readonly type: 'founded'; readonly without: readonly string[] }
@@ -30,7 +35,10 @@ export type Effect =
 
 /** The clocks, in milliseconds. */
 export interface Time {
-  /** For timeouts. It counts turns while this process or the majority is busy, or everyone would seem silent. */
+  /**
+   * The clock for timeouts. While this process or the majority is busy, it advances by event-loop turns instead of real
+   * time. Otherwise slow members would seem silent.
+   */
   readonly now: number;
   /** For the leases that this process holds, which end during a pause too. */
   readonly monotonicMs: number;

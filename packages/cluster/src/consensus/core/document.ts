@@ -15,7 +15,7 @@ export interface Entry {
   readonly payload: Payload;
 }
 
-/** The whole document. Its payload is the update of an empty state. */
+/** The whole replicated state. Its payload is the update that builds that state from an empty one. */
 export interface Snapshot extends Position, Required<Entry> {}
 
 /**
@@ -28,14 +28,17 @@ export interface Document {
   configuration: Configuration;
 }
 
-/** The replicated state of jobs or of locks. Entries are applied when they arrive, so it must not act before the commit. */
+/**
+ * The replicated state machine, of jobs or of locks. It applies entries on arrival, so it must not act on them before
+ * their commit.
+ */
 export interface Application {
   /** Applies an entry of the leader. */
   apply(update: Payload): void;
   /** Replaces the state. */
   restore(snapshot: Payload): void;
   snapshot(): Payload;
-  /** One update with the effect of the latest ones. Of none, an update that changes nothing. */
+  /** Merges the latest updates into one. For an empty list, returns an update that changes nothing. */
   combine(updates: readonly Payload[]): Payload;
   /** The members that hold a lease, and so need every heartbeat. */
   leaseHolders(): ReadonlySet<string>;
@@ -43,9 +46,15 @@ export interface Application {
   lead(reply: (to: string, payload: Payload) => void): Proposer;
   /** A reply of the leader has arrived. */
   onReply(payload: Payload): void;
-  /** A leader with a quorum has heard this process within the last second, or three if it is quiescent and so holds no lease. */
+  /**
+   * Called when a leader with a quorum has heard from this process within the last second. For a quiescent member (see
+   * `Followers`), which holds no lease, the limit is three seconds.
+   */
   onHeard(): void;
-  /** Sends requests with `Consensus.request`. `repeats`: all open ones, since they or their answers may be lost. */
+  /**
+   * Sends requests with `Consensus.request`. With `repeats` it sends all open ones again, since they or their answers
+   * may be lost.
+   */
   sendRequests(repeats: boolean, hasNewLeader: boolean): void;
   /** The state up to this index is committed. Can be repeated. */
   onCommit(index: number): void;
@@ -61,9 +70,9 @@ export interface Round {
   readonly index: number;
   /** The configuration that the entry leads to. */
   readonly configuration: Configuration;
-  /** The states that the members who join with this entry bring from other groups. */
+  /** The application states that the members who join with this entry bring from their former groups. */
   readonly inherited: readonly Payload[];
-  /** Whether to check leases: a tick has passed, or something is new about the members. */
+  /** Whether to check the leases, because a tick has passed or the members have changed. */
   readonly isReview: boolean;
   /** False while the group is forming, or too few members answer. */
   readonly mayGrant: boolean;
@@ -75,7 +84,7 @@ export interface Proposer {
   /** A message of this process has arrived, or it is the leader and a tick has passed. */
   hear(id: string): void;
   receive(from: string, request: Payload, isMember: boolean): void;
-  /** Whether requests wait: of one member, or of any. */
+  /** Whether requests of the member `from` are waiting, or of any member if `from` is absent. */
   hasRequests(from?: string): boolean;
   /** Decides on the requests and changes the state. Undefined if nothing changes. */
   propose(round: Round): Proposal | undefined;
@@ -83,9 +92,11 @@ export interface Proposer {
 
 export interface Proposal {
   readonly update: Payload;
-  /** A member waits for the commit, so the news cannot wait for a heartbeat. */
+  /**
+   * Whether a member waits for this entry. Its commit is then announced at once, instead of with the next heartbeat.
+   */
   readonly isAwaited: boolean;
-  /** If only these members wait, the entry goes at once just to them and to a majority. */
+  /** The members that wait, if known. The entry then goes at once only to them and to a majority of the voters. */
   readonly awaitedBy?: ReadonlySet<string> | undefined;
 }
 

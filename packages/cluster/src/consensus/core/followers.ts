@@ -16,11 +16,14 @@ import type { GroupBody, MessageOf } from './messages.ts';
 export const LATE_MS = 1000;
 /** A quiescent member gets a heartbeat after this silence, well before it would time out or be removed. */
 const QUIESCENT_MS = 2000;
-/** An entry that is sent this shortly before a heartbeat is due serves as one, which saves a message. */
+/** An entry that is sent at most this long before a heartbeat is due replaces that heartbeat. */
 const EARLY_MS = 500;
 /** A follower asks for a snapshot with each append until one arrives. Answering each would flood a slow one. */
 const SNAPSHOT_INTERVAL_MS = 2000;
-/** A follower that lacks this many entries gets them with the next, which bounds that message. */
+/**
+ * Once a follower lacks this many entries, the next entry goes to all followers. That bounds the size of a catch-up
+ * message.
+ */
 const MAX_THRIFTY_ENTRIES = 64;
 
 /** What the leader of one term works on. */
@@ -46,7 +49,7 @@ interface Follower {
   canCommit: boolean;
 }
 
-/** Followers that get the same append. */
+/** Followers that get the same `append` message. */
 interface Audience {
   readonly previous: Position;
   readonly isLate: boolean;
@@ -74,13 +77,16 @@ export class Followers {
     this.#track(leadership.document.position);
   }
 
-  /** Whether a majority has answered just now, so that no other leader can be ending leases. */
+  /**
+   * Whether a majority has answered within `LATE_MS`. If so, no other leader can have been elected and be expiring
+   * leases.
+   */
   get isConfirmed(): boolean {
     const { members } = this.#leadership.document.configuration;
     return isQuorum(members, (member) => this.silenceMs(member) <= LATE_MS);
   }
 
-  /** 0 for the leader. */
+  /** The time since the member's last message. 0 for the leader itself. */
   silenceMs({ id }: Member): number {
     const { now } = this.#context.time;
     return now - (this.#all.get(id)?.heardAt ?? now);
@@ -90,17 +96,20 @@ export class Followers {
     return this.#all.get(id)?.matchIndex ?? this.#leadership.document.position.index;
   }
 
-  /** Takes a message as a sign of life. False if its sender is no follower, or was one in another incarnation. */
+  /**
+   * Records that a follower has sent a message. Returns false if the sender is no follower, or is one only in another
+   * incarnation.
+   */
   hear(id: string, incarnation: number, isRequest: boolean): boolean {
     const follower = this.#all.get(id);
-    // Another incarnation has left this group, and with it the entries that it acknowledges.
+    // A sender with another incarnation has changed groups since, so its acknowledgements do not count here.
     if (follower?.member.incarnation !== incarnation) return false;
     follower.heardAt = this.#context.time.now;
     if (isRequest) follower.requestedAt = follower.heardAt;
     return true;
   }
 
-  /** True if the follower holds an entry of this term for the first time. */
+  /** Records an `ack`. Returns true if it is the follower's first for an entry of this term. */
   acknowledge(
     id: string,
     { index, canQuiesce = false, canCommit = false }: MessageOf<'ack'>,
@@ -115,7 +124,10 @@ export class Followers {
     return isFirst;
   }
 
-  /** Replicates the latest entry. Returns whether it was *thrifty*: only `awaitedBy` and a majority were sent it. */
+  /**
+   * Replicates the latest entry. Returns whether the entry was *thrifty*, that is, sent only to `awaitedBy` and a
+   * majority of the voters.
+   */
   publish(entry: Entry, commitIndex: number, awaitedBy?: ReadonlySet<string>): boolean {
     const { position } = this.#leadership.document;
     const few = awaitedBy && this.#majorityWith(awaitedBy);
@@ -171,20 +183,20 @@ export class Followers {
   }
 
   /**
-   * Whether the latest entry is committed once this follower has it. It is an entry of this term, and the leader has it, so
-   * this is the majority that the leader would count on the answer. Any later leader needs the vote of one of the two, and
-   * both refuse a candidate without the entry. A follower sends `canCommit` to say that it checks, before it takes the
-   * commit, that the configuration names its incarnation.
+   * Whether the latest entry is committed as soon as this follower has it, because the follower and the leader are a
+   * majority. The entry is of this term, so the leader would count the same majority on the `ack`. Any later leader
+   * needs the vote of one of the two, and both refuse a candidate that lacks the entry.
+   * With `canCommit`, a follower promises to accept such a commit only if the configuration names its own incarnation.
    */
   #commitsAt({ member, canCommit }: Follower): boolean {
     const { options } = this.#context;
     const { members } = this.#leadership.document.configuration;
-    // The leader and this follower are two holders, which the option `voters` may not allow.
+    // The option `voters` may require more than two copies of an entry.
     if (!canCommit || minimumOf(options) > 2) return false;
     return isQuorum(members, ({ id }) => id === options.id || id === member.id);
   }
 
-  /** Follows the configuration. Returns the new followers. */
+  /** Updates the followers from the configuration. Returns the new ones. */
   #track(sent: Position): Follower[] {
     const { options, time } = this.#context;
     const others = this.#leadership.document.configuration.members.filter(
@@ -216,7 +228,7 @@ export class Followers {
     send([follower.member.id], { type: 'snapshot', snapshot: snapshotOf(document, application) });
   }
 
-  /** Sends the chosen followers what they lack, which may be nothing. */
+  /** Sends each chosen follower the entries that it lacks, or a heartbeat if it lacks none. */
   #append(commitIndex: number, isChosen: (follower: Follower, isQuiet: boolean) => boolean): void {
     const { position } = this.#leadership.document;
     const { isConfirmed } = this;
@@ -256,8 +268,9 @@ export class Followers {
   }
 
   /**
-   * Nobody is quiescent while a voter is wanted, or while a commit needs more members than a majority of the voters: both
-   * need prompt answers from learners. Nor is a member that holds a lease, which only heartbeats renew, or that awaits a commit.
+   * Returns a test for whether a follower is quiescent. None is while the group can take more voters, or while a commit
+   * needs more members than a majority of the voters: both need prompt answers from learners. Nor is a member that
+   * holds a lease, which only heartbeats renew, or that awaits a commit.
    */
   #quiescence(): (follower: Follower) => boolean {
     const { document, application } = this.#leadership;

@@ -19,13 +19,20 @@ const REMOVE_MS = 5000;
 /** A new group waits this long for live peers to join. They may bring the record of a run that it would otherwise grant again. */
 const GATHER_MS = 2000;
 /**
- * How long a proven group waits before it moves `provenFrom` back. By then each member in reach has been refused its claims
- * from before the proof. A process that was cut off can repeat one for longer, but `atMostOnce` runs are lost during this wait.
+ * How long a proven group waits before it corrects a `provenFrom` that lies in the future. By then, the group has
+ * refused the older claims of all reachable members. A process that was cut off can repeat such a claim for longer, but
+ * the wait must be short, because `atMostOnce` runs are lost during it.
  */
 const OLD_REQUEST_LIFE_MS = 45_000;
-/** A leader that hands over writes nothing for this long: a new entry would cost its successor the election. */
+/**
+ * A leader that transfers its leadership writes nothing for this long, because its successor would lose the election if
+ * it lacked an entry.
+ */
 const TRANSFER_MS = 1000;
-/** An entry that went only to a majority goes to all if it is not committed by then. Otherwise one slow voter would stall it. */
+/**
+ * An entry that was sent only to a majority is sent to all followers if it is uncommitted after this time. Otherwise
+ * one slow voter would stall it.
+ */
 const HEDGE_MS = 5;
 
 /**
@@ -47,7 +54,10 @@ export class Leader {
   #commitIndex = -1;
   /** The commit index that the members were last told. */
   #announcedIndex = -1;
-  /** The latest entry whose commit a member may be waiting for. Of any other, the next heartbeat tells. */
+  /**
+   * The latest entry for which a member may be waiting. The commit of other entries is announced with the next
+   * heartbeat.
+   */
   #awaitedIndex = 0;
   /** Whether members and leases have to be checked in the next entry. */
   #needsReview: boolean = true;
@@ -99,7 +109,8 @@ export class Leader {
       this.#followers.hear(from, message.incarnation, message.type === 'request');
     switch (message.type) {
       case 'ack':
-        // A snapshot for a member that gossip has lost would be dropped, and the next is held back for longer than its lease.
+        // Ignore a request for a snapshot from a member that gossip does not list. The snapshot would be dropped, and
+        // the rate limit would delay the next one beyond the member's lease.
         if (message.index < 0 && !this.#peers.peers.some(({ id }) => id === from)) return;
         if (isMember && this.#followers.acknowledge(from, message)) this.review();
         return;
@@ -118,7 +129,7 @@ export class Leader {
     }
   }
 
-  /** Something is new about the members. */
+  /** Makes the next entry check the members and their leases. */
   review(): void {
     this.#needsReview = true;
   }
@@ -130,7 +141,7 @@ export class Leader {
     this.beacon(this.#peers.peers.map(({ id }) => id));
   }
 
-  /** Tells those of the processes that are not members about this group. */
+  /** Announces this group to those of the processes that are not its members. */
   beacon(ids: readonly string[]): void {
     const { stage, parent, members } = this.#leadership.document.configuration;
     const memberIds = new Set(members.map(({ id }) => id));
@@ -138,7 +149,7 @@ export class Leader {
     this.#leadership.send(nonMembers, { type: 'beacon', stage, parent });
   }
 
-  /** Commits and writes as far as it can. */
+  /** Commits entries and writes new ones, until the leader has to wait for followers or requests. */
   advance(): void {
     while (this.#commit() && !this.#transferLeadership()) {
       this.#release();
@@ -185,7 +196,8 @@ export class Leader {
       .sort((a, b) => b - a);
     const heldByMinimum = held[minimumOf(this.#context.options) - 1] ?? -1;
     this.#commitIndex = Math.max(this.#commitIndex, Math.min(this.#majorityIndex, heldByMinimum));
-    // After a thrifty entry, all who wait have it. After another awaited one, quiescent members get it now, with its commit.
+    // A thrifty entry has already reached all members that wait for it. Any other awaited entry now goes to the
+    // quiescent members, with its commit.
     if (this.#hedgeAt !== undefined) this.#hedgeAt = undefined;
     else if (this.#commitIndex === this.#awaitedIndex) this.#followers.catchUp(this.#commitIndex);
     return this.#majorityIndex === index;
@@ -211,8 +223,9 @@ export class Leader {
   }
 
   /**
-   * Lets a leaver go once a majority holds its removal and its last requests. If it went earlier, the group could lose its
-   * majority, or the outcome of a run. This is not yet a commit if the option `voters` asks for more members than are left.
+   * Tells a leaving member that it may stop, once a majority holds its removal and its last requests. If it stopped
+   * earlier, the group could lose its majority, or the outcome of a run. The removal is not yet committed if the option
+   * `voters` asks for more members than are left.
    */
   #release(): void {
     for (const id of this.#leavers) {

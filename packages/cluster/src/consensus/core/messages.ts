@@ -3,7 +3,7 @@ import type { Entry, Payload, Position, Snapshot } from './document.ts';
 
 /** Messages within a group. Each travels with the sender's group, term and incarnation. */
 export type GroupBody =
-  /** From a leader to processes that are not its members. */
+  /** A leader announces its group to processes that are not its members. */
   | { readonly type: 'beacon'; readonly stage: Stage; readonly parent: string }
   /** Asks to become a member. `past` is the document of the group that the sender has given up. */
   | { readonly type: 'join'; readonly address: string; readonly past?: Snapshot }
@@ -13,11 +13,11 @@ export type GroupBody =
       readonly previous: Position;
       readonly index: number;
       readonly entry?: Entry;
-      /** Can be `index` already, if the leader and the receiver are a majority. */
+      /** Can already equal `index`, if the leader and the receiver together are a majority. */
       readonly commitIndex: number;
       /** Members whose leases this message does not renew. */
       readonly late: readonly string[];
-      /** It is not acknowledged. */
+      /** If true, the receiver sends no `ack`. */
       readonly isOneWay?: boolean;
     }
   /** The commit index has advanced. Unlike a heartbeat, it is not acknowledged. */
@@ -26,11 +26,11 @@ export type GroupBody =
   | { readonly type: 'snapshot'; readonly snapshot: Snapshot }
   | {
       readonly type: 'ack';
-      /** What the sender holds in this term, or -1. */
+      /** The index of the sender's latest entry of this term, or -1 to ask for a snapshot. */
       readonly index: number;
-      /** It waits longer for heartbeats. */
+      /** The sender is a learner, and accepts less frequent heartbeats. */
       readonly canQuiesce?: boolean;
-      /** It can take an entry that commits by its arrival. */
+      /** The sender accepts an entry together with its commit. See `#commitsAt` of `Followers`. */
       readonly canCommit?: boolean;
     }
   | { readonly type: 'requestVote'; readonly isPreVote: boolean; readonly position: Position }
@@ -41,7 +41,7 @@ export type GroupBody =
   | { readonly type: 'request'; readonly payload: Payload }
   | { readonly type: 'reply'; readonly payload: Payload }
   | { readonly type: 'leave' }
-  /** A majority holds the removal of a member that leaves. */
+  /** Tells a leaving member that a majority holds its removal, so it may stop. */
   | { readonly type: 'release' };
 
 export type GroupMessage = GroupBody & {

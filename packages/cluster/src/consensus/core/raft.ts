@@ -13,12 +13,18 @@ const LEARNER_TIMEOUT_MS = 4000;
 const CAMPAIGN_SPREAD_MS = 300;
 /** How long a campaign gets for its votes. Another one before that would raise the term and void them. */
 const CAMPAIGN_MS = 300;
-/** The same among busy voters. Their round trip takes up to four turns, of which each counts as 200 ms. */
+/**
+ * `CAMPAIGN_MS` for busy voters. Their round trip takes up to four event-loop turns, and each turn counts as 200 ms of
+ * `Time.now`.
+ */
 const BUSY_CAMPAIGN_MS = 1200;
 /** A request to join can carry a whole snapshot, so it is not repeated for each heartbeat. */
 const JOIN_INTERVAL_MS = 1000;
 
-/** One Raft server, with a document in place of the log: terms, elections and following a leader. */
+/**
+ * One Raft server: terms, elections and following a leader. In place of a log, it keeps a `Document`, the result of all
+ * entries.
+ */
 export class Raft {
   readonly #context: Context;
   readonly #peers: PeerTable;
@@ -36,7 +42,7 @@ export class Raft {
   #isAdmitted: boolean = false;
   /** The index of the entry or snapshot that brought the configuration. */
   #configuredAt = 0;
-  /** Saves searching the configuration for each message. */
+  /** Caches {@link member}, which is read for each message. */
   #cached: {
     readonly configuration?: Configuration | undefined;
     readonly member?: Member | undefined;
@@ -124,7 +130,7 @@ export class Raft {
       };
     }
     const { member } = this.#cached;
-    // An earlier incarnation is another server: this one has forgotten whom that voted for.
+    // An earlier incarnation counts as another server, because this process has forgotten that incarnation's vote.
     return member?.incarnation === this.#incarnation ? member : undefined;
   }
 
@@ -147,8 +153,8 @@ export class Raft {
   receive(from: string, message: GroupMessage): void {
     if (message.term > this.#term) this.#enterTerm(message.term);
     if (message.term < this.#term) {
-      // A deposed leader must not change the state. The answer carries our term, which ends it or a stale candidate. An
-      // `ack` gets none, or two servers would answer each other forever.
+      // A deposed leader must not change the state. Our answer carries our term, which makes a stale leader or
+      // candidate step down. An `ack` is not answered, or two servers would answer each other forever.
       if (message.type !== 'ack') this.send([from], { type: 'ack', index: -1 });
       return;
     }
@@ -250,7 +256,8 @@ export class Raft {
   }
 
   #enter(group: string): void {
-    // The vote is forgotten below. As the same server, this process could return to its old group and vote twice in a term.
+    // Entering a group clears the vote. Without a new incarnation, this process could return to its old group and vote
+    // twice in a term.
     this.#incarnation += 1;
     this.#group = group;
     this.#announced = 'forming';
@@ -313,8 +320,9 @@ export class Raft {
       document.position = { term: this.#term, index };
       this.#application.apply(entry.payload);
     }
-    // With an entry, the commit index may count this process as a holder. If the configuration names an earlier incarnation,
-    // this copy counts in no majority, and the application would act on an entry that a later leader can lack.
+    // If the message has an entry, its commit index may rely on this process's copy. That copy counts in no majority if
+    // the configuration names an earlier incarnation, so the application would act on an entry that a later leader can
+    // lack.
     if (entry === undefined || this.member !== undefined)
       this.#commitIndex = Math.max(this.#commitIndex, commitIndex);
     // The leader ends the leases of a member that it has not heard, so that member must not renew them.
@@ -391,7 +399,8 @@ export class Raft {
     if (document === undefined || this.#campaign === undefined) return;
     const { isPreVote, votes } = this.#campaign;
     votes.set(from, incarnation);
-    // A later incarnation of a voter may have voted for another candidate before it forgot.
+    // Only the configured incarnation's vote counts. A later one has forgotten whether it has already voted for another
+    // candidate.
     if (
       !isQuorum(
         document.configuration.members,

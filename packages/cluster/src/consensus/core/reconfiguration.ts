@@ -24,11 +24,14 @@ export interface MemberHealth extends VoterFacts {
   readonly joiners: readonly Joiner[];
   /** A new group waits a moment for the live peers, which may bring state. */
   readonly isGathering: boolean;
-  /** The group has been proven for so long that the members in reach have no request from before still open. */
+  /**
+   * Whether the group has been proven for so long that no reachable member still repeats a request from before the
+   * proof.
+   */
   readonly hasOutlivedOldRequests: boolean;
 }
 
-/** Whether so many processes may go on without the outsiders. */
+/** Whether `count` processes may form a group without the outsiders, because they outnumber those that may be alive. */
 export function outnumber(
   { options }: Context,
   peers: PeerTable,
@@ -39,7 +42,7 @@ export function outnumber(
   const unknown = peers
     .unknownAmong(outsiders)
     .filter(({ id }) => id !== '' || options.voters !== 1);
-  // Several groups can name an address and the processes that were there, of which one at most is alive.
+  // Count addresses, because several outsiders can have had the same one, and at most one of those is alive.
   const addresses = new Set(unknown.map(({ address }) => address));
   // On a tie, both halves of a partition would go on. Below the minimum, the group could commit nothing.
   return count > addresses.size && count >= minimumOf(options);
@@ -64,14 +67,15 @@ export function reconfigure(
         ? member
         : { ...member, listed: true },
   );
-  // A proven group takes on no outsiders: their groups cannot become proven without its members.
+  // A proven group need not track new outsiders, because their groups cannot become proven without its members.
   if (current.stage === 'proven') {
     const isSame =
       members.length === current.members.length &&
       members.every((member, at) => member === current.members[at]);
-    // A leader whose clock was ahead must not keep the group from granting until that time has come. But the correction waits
-    // for the claims made by that clock to be refused: an earlier group may have granted them, and they would pass again.
-    // The second margin keeps ordinary skew between two leaders from counting as a wrong clock.
+    // If a leader's clock was ahead, `provenFrom` lies in the future and blocks `atMostOnce` runs. Correct it, but only
+    // after the claims that were dated by that clock have been refused: an earlier group may have granted them, and
+    // they would be granted again. The second margin keeps ordinary skew between two leaders from counting as a wrong
+    // clock.
     const provenFrom = context.time.unixMs + CLOCK_SKEW_MS;
     if (health.hasOutlivedOldRequests && current.provenFrom > provenFrom + CLOCK_SKEW_MS)
       return { ...current, members, provenFrom };
@@ -90,7 +94,8 @@ export function reconfigure(
     members.length >= majority(context.options.voters ?? DEFAULT_VOTERS);
   const next = { ...current, members, outsiders, established };
   const all = peers.outsiders(outsiders, members);
-  // A silent member may have joined another group since. Runs that were due before now may have been granted by one.
+  // All members must answer, because a silent one may have joined another group. Such a group may also have granted the
+  // runs that were due before now.
   if (all.length === 0 && established && members.every(health.isResponsive)) {
     return { ...next, stage: 'proven', provenFrom: context.time.unixMs + CLOCK_SKEW_MS };
   }

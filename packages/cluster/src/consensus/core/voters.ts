@@ -13,7 +13,10 @@ export interface VoterFacts {
   readonly zoneOf: (member: Member) => string;
 }
 
-/** Takes one step towards the wanted voters. With two at once, the majorities before and after need not overlap. */
+/**
+ * Adds or removes at most one voter, towards {@link wantedVoters}. With two changes at once, the old and the new
+ * majority need not overlap.
+ */
 export function withOneVoterChanged(
   members: readonly Member[],
   facts: VoterFacts,
@@ -27,8 +30,8 @@ export function withOneVoterChanged(
   const learners = wanted.filter(({ voter }) => !voter);
   // A learner that lags or is silent would raise the quorum without helping to reach it.
   const promotions = learners.filter((each) => isInSync(each) && isResponsive(each));
-  // A surplus voter stays until its replacement votes, and while the group may need it to get over a failure. A replacement
-  // can therefore be one voter too many, and no further one is promoted until that is undone.
+  // A surplus voter stays until its replacement is a voter, and while any voter is unresponsive. So a replacement can
+  // exceed `MAX_VOTERS` by one, and no further learner is promoted until the surplus voter is demoted.
   const mayDemote =
     (learners.length === 0 || voters.length > MAX_VOTERS) && voters.every(isResponsive);
   const demotions = mayDemote ? voters.filter((each) => !wanted.includes(each)) : [];
@@ -43,7 +46,10 @@ export function withOneVoterChanged(
   return steps.find((next) => isQuorum(next, isResponsive)) ?? members;
 }
 
-/** Up to {@link MAX_VOTERS} members from the zones in turn. Present voters come first, so that nothing changes without need. */
+/**
+ * Picks up to {@link MAX_VOTERS} members, round robin over the zones. Current voters come first, to avoid needless
+ * changes.
+ */
 function wantedVoters(members: readonly Member[], facts: VoterFacts): readonly Member[] {
   const { leaderId, isResponsive, isInSync, isUnwanted, zoneOf } = facts;
   const meritOf = (member: Member): number => {
@@ -62,7 +68,8 @@ function wantedVoters(members: readonly Member[], facts: VoterFacts): readonly M
     })
     .sort((a, b) => a.turn - b.turn)
     .slice(0, MAX_VOTERS);
-  // The last turn is the size of the largest zone. With fewer than three zones, no choice survives the loss of each.
+  // Drop voters until a majority survives the loss of the largest zone, whose size is the last `turn`. With fewer than
+  // three zones, no choice achieves that.
   while (sizes.size >= 3 && turns.length - (turns.at(-1)?.turn ?? 0) < majority(turns.length))
     turns.pop();
   return turns.map(({ member }) => member);

@@ -1,7 +1,7 @@
 import { Buffer } from 'node:buffer';
 import { readText } from './text.ts';
 
-/** Far more than any sender writes, and little for the stack. */
+/** The deepest nesting that is read. It is far more than any sender writes, and too little to overflow the stack. */
 const MAX_DEPTH = 1024;
 const TIMESTAMP_TYPE = 0xff;
 const WORD = 2 ** 32;
@@ -22,7 +22,10 @@ export function readValue({ buffer, byteOffset, length }: Uint8Array): unknown {
   return value;
 }
 
-/** Many small frames arrive in one chunk, and a view for each would cost a tenth of reading it. */
+/**
+ * Reuses the last `Buffer`. Many small frames arrive in one chunk, and a new view for each would add a tenth to its
+ * decoding time.
+ */
 function viewOf(memory: ArrayBufferLike): Buffer {
   if (last?.memory === memory) return last.view;
   const view = Buffer.from(memory);

@@ -79,12 +79,12 @@ export class Writer {
     this.#integer(seconds, 4);
   }
 
-  /** Its items follow. */
+  /** Writes the header of an array. The caller then writes its items. */
   array(length: number): void {
     this.#collection(0x90, 0xdc, length);
   }
 
-  /** Its keys and values follow in turns. */
+  /** Writes the header of a map. The caller then writes each key and its value. */
   map(size: number): void {
     this.#collection(0x80, 0xde, size);
   }
@@ -109,7 +109,7 @@ export class Writer {
     else this.#tagged(tag16 + 1, size, 4);
   }
 
-  /** The tags for 16 and 32 bits follow that for 8. */
+  /** Writes a size with the shortest tag. The tags for 16 and 32 bits are `tag8 + 1` and `tag8 + 2`. */
   #sized(tag8: number, size: number): void {
     if (size < 0x100) this.#tagged(tag8, size, 1);
     else if (size < 0x1_0000) this.#tagged(tag8 + 1, size, 2);

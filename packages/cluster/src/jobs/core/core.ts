@@ -124,7 +124,10 @@ export class JobsCore implements Application {
     }
   }
 
-  /** After a pause, the news that renews leases is as old as the pause. Only a process that is alone can trust it. */
+  /**
+   * After a pause of this process, the leader's message may be as old as the pause. So expire the leases first, unless
+   * this process is the group's only member.
+   */
   onHeard(): void {
     if (this.consensus.configuration?.members.length !== 1) this.#expire();
     this.#renewedAt = this.consensus.time.monotonicMs;
@@ -134,7 +137,7 @@ export class JobsCore implements Application {
     this.#sender.send(repeats, this.#table);
   }
 
-  /** Passes on the records that have been committed. Nothing starts, and no call is answered, on any other. */
+  /** Passes on the records that are now committed. An uncommitted record never starts a run or answers a call. */
   onCommit(commitIndex: number): void {
     for (const [key, { id, index }] of this.#uncommitted) {
       if (index > commitIndex) continue;
@@ -151,7 +154,8 @@ export class JobsCore implements Application {
 
   #observe(run: Run): void {
     const { configuration } = this.consensus;
-    // A grant that an earlier group never committed can reach a new group with the records.
+    // A new group can inherit a grant that an earlier group never committed, so an `atMostOnce` run checks the proof
+    // again.
     const mayStart =
       !run.atMostOnce || (configuration !== undefined && isProven(configuration, run.at));
     this.#sender.report(this.#requests.observe(run, mayStart));

@@ -26,14 +26,15 @@ export class RequestSender {
   }
 
   get dueAt(): number {
-    // Most claims are answered before they are sent.
+    // The preferred member's record usually settles a queued claim, which then need not be sent.
     const isIdle = this.#requests.claims.size === 0 && this.#reports.length === 0;
     return isIdle ? Number.POSITIVE_INFINITY : this.#dueAt;
   }
 
   claim(claim: Claim): void {
     const { now, unixMs } = this.#consensus.time;
-    // The margin of a proven group covers clock skew, but not a claim that comes early as well.
+    // Hold an `atMostOnce` claim until its due time. The margin in `provenFrom` covers clock skew, but not an early
+    // claim on top of that.
     const earlyMs = claim.atMostOnce ? Math.max(0, claim.at - unixMs) : 0;
     const sendAt = now + earlyMs + (this.#isPreferred(claim.job) ? 0 : YIELD_MS);
     this.#queued.set(keyOf(claim), sendAt);

@@ -14,7 +14,7 @@ import {
 export type RunEvent =
   /** This process is to start the run. */
   | { readonly type: 'granted'; readonly run: Run }
-  /** The durable record of a run, unless this process holds it. */
+  /** The committed record of a run that this process does not hold. */
   | { readonly type: 'recorded'; readonly run: Run }
   /** A finished run from the history of a store. */
   | { readonly type: 'seen'; readonly run: Run }
@@ -61,7 +61,9 @@ export class Requests {
   }
 
   /**
-   * Takes the durable record of a run. Returns a report if it is a grant that goes back unused.
+   * Handles the committed record of a run. If the record grants this process a run that it will not start, returns the
+   * report that gives the run back.
+   *
    * @param mayStart false if a grant to this process is not safe to use
    */
   observe(run: Run, mayStart: boolean): Report | undefined {

@@ -20,9 +20,12 @@ export interface TableChange {
   readonly runs: readonly Run[];
   /** Finished runs to forget: all of a job from `from`, or from 1970, to `at`. */
   readonly pruned: readonly (RunId & { readonly from?: number })[];
-  /** The end of what is forgotten of jobs that have no records left. */
+  /** The latest due time in `floors`. */
   readonly floor: number;
-  /** All of that. If it is absent, `floor` stands for the time from 1970. */
+  /**
+   * The pruned ranges of due times of jobs that have no records left. They apply to all jobs. If absent, the only range
+   * is from 1970 to `floor`.
+   */
   readonly floors?: readonly Range[];
 }
 
@@ -33,8 +36,8 @@ interface Job {
 }
 
 /**
- * The records of recent runs. Ranges remember what was pruned: a run due in one can never start, so forgetting
- * a record cannot double a run.
+ * The records of recent runs. The table remembers the due times of pruned records as ranges, and refuses a run that is
+ * due in one. So pruning a record cannot make its run start twice.
  */
 export class RunTable {
   readonly #jobs = new Map<string, Job>();
@@ -73,7 +76,7 @@ export class RunTable {
     return all;
   }
 
-  /** Why a run without a record cannot get one. */
+  /** The reason to refuse a claim for a run that has no record, or undefined if there is none. */
   refusal({ job, at }: RunId): Refusal | undefined {
     const pruned = this.#jobs.get(job)?.pruned ?? [];
     if (pruned.some(([, to]) => to === at)) return 'pruned';
@@ -147,7 +150,10 @@ export class RunTable {
     };
   }
 
-  /** Fewer if names are long: their history would otherwise fill the table, and no run could start until it expires. */
+  /**
+   * How many records to keep. The number is lower if names are long, because their history would otherwise fill the
+   * table and block all runs.
+   */
   get #keptRuns(): number {
     const fitting = Math.floor((this.#size * MAX_BYTES) / (2 * Math.max(1, this.#bytes)));
     return Math.min(CROWDED_RUNS, fitting);

@@ -54,7 +54,7 @@ export type Outcome = (typeof OUTCOMES)[number];
 export interface Report extends RunId {
   readonly attempt: number;
   readonly outcome: Outcome;
-  /** The record may hold the start of a later attempt. */
+  /** When this attempt started. The record may already have the start of a later attempt. */
   readonly startedAt?: number;
   readonly token?: number;
 }

@@ -16,7 +16,10 @@ export class LocksCore implements Application {
   readonly consensus: Consensus;
   readonly #options: LocksCoreOptions;
   readonly #session: Session;
-  /** The tickets of this process that have changed, with the index of the last entry that changed each. */
+  /**
+   * The ids of this process's tickets (see `Ticket`) with uncommitted changes, and the index of the last log entry that
+   * changed each.
+   */
   readonly #uncommitted = new Map<number, number>();
   /** Renewals of this process's lease that wait for their commit, the oldest first. */
   #renewals: { readonly sequence: number; readonly index: number; readonly leaseMs: number }[] = [];
@@ -118,7 +121,10 @@ export class LocksCore implements Application {
     this.#session.send(repeats, hasSeen ? group : undefined);
   }
 
-  /** Reads each changed ticket from the table once no later entry has changed it, so never an uncommitted state. */
+  /**
+   * Passes the committed changes to the session. A ticket is read only when its last change is committed, so the
+   * session never sees an uncommitted state.
+   */
   onCommit(commitIndex: number): void {
     const session = this.#session;
     session.expire();
@@ -148,7 +154,8 @@ export class LocksCore implements Application {
     for (const { member, id } of operations) if (member === self) this.#uncommitted.set(id, index);
     for (const { member, sequence } of renewals) {
       if (member !== self) continue;
-      // An older leader does not lengthen the lease of tickets that it has written.
+      // Use the lease that is written in the tickets, because a leader may not have lengthened it to the one that this
+      // process asked for.
       const leaseMs = this.#table.leaseOf(self) || this.#options.leaseMs;
       this.#renewals.push({ sequence, index, leaseMs });
     }

@@ -6,9 +6,15 @@ import type { Intent, Refusal, Reply, Request } from './messages.ts';
 
 /** A holder aborts when its lease ends. The leader waits this much longer, for timers and for clock drift. */
 const LEASE_MARGIN_MS = 1000;
-/** An entry takes no further request once it has this many operations, which bounds a message and a turn. */
+/**
+ * A log entry takes no further request once it has this many operations. This bounds the size of a message and the
+ * length of an event-loop turn.
+ */
 const MAX_BATCH = 2000;
-/** A larger entry goes to all members at once, so that none falls far behind. */
+/**
+ * An entry with more operations goes to all members at once instead of only to a majority, so that no member falls far
+ * behind.
+ */
 const MAX_THRIFTY_BATCH = 16;
 
 interface GrantsOptions {
@@ -16,7 +22,7 @@ interface GrantsOptions {
   readonly table: LockTable;
   readonly leaseMs: number;
   readonly reply: (to: string, reply: Reply) => void;
-  /** The update is in the table, and goes into the entry with this index. */
+  /** Called when the update has been applied to the table, and goes into the log entry `index`. */
   readonly onWritten: (update: LockUpdate, index: number) => void;
 }
 
@@ -28,7 +34,7 @@ export class LockGrants implements Proposer {
   readonly #inbox: { readonly from: string; readonly request: Request }[] = [];
   /** When each member last sent a request. A new leader starts every lease again. */
   readonly #renewedAt = new Map<string, Time>();
-  /** The members that have declared their locks to this recovering group. */
+  /** The members that have told this new group which locks they hold from an earlier one. */
   readonly #declared = new Set<string>();
   /** Locks that may have a waiter and no holder. */
   readonly #vacant: Set<string>;
@@ -41,7 +47,7 @@ export class LockGrants implements Proposer {
     this.#vacant = new Set(options.table.names);
   }
 
-  /** Only requests renew a lease: the holder counts from when it sent one. */
+  /** Does nothing. Only a request renews a lease, because the holder counts its lease from when it sent one. */
   hear(): void {}
 
   receive(from: string, request: Request, isMember: boolean): void {
@@ -55,11 +61,12 @@ export class LockGrants implements Proposer {
   propose(round: Round): Proposal | undefined {
     const { consensus, onWritten } = this.#options;
     const before = this.#table.epoch;
-    // What a new group has inherited may be stale. Only holders know what they hold.
+    // The table that a new group has inherited may be stale. So the group empties it, and lets the holders declare
+    // their locks again.
     const { group } = consensus;
     if (before.group !== group) this.#table.setEpoch({ group, isRecovering: true });
     const renewals = new Map<string, Renewal>();
-    // A leader that cannot grant takes nothing, and so renews nothing. The members repeat their requests.
+    // A leader that cannot grant drops all requests, and so renews no lease. The members repeat their requests.
     if (!round.mayGrant) this.#inbox.length = 0;
     while (this.#operations.length < MAX_BATCH) {
       const next = this.#inbox.shift();
@@ -139,7 +146,8 @@ export class LockGrants implements Proposer {
     const { time, peers, options } = this.#options.consensus;
     for (const [member, tickets] of this.#table.byMember) {
       const leaseMs = this.#table.leaseOf(member);
-      // A busy member's renewal may be on its way, so it gets the slower clock. One that gossip has removed sends none.
+      // A busy member's renewal may be delayed, so its lease runs by `Time.now`, which slows under load. A member that
+      // gossip has removed sends no renewal, so its lease runs in real time.
       const isLive = member === options.id || peers.peers.some(({ id }) => id === member);
       const clock = isLive ? 'now' : 'monotonicMs';
       const silentMs = time[clock] - (this.#renewedAt.get(member) ?? this.#since)[clock];

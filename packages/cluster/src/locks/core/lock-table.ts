@@ -9,14 +9,17 @@ export interface Ticket {
   readonly name: string;
   readonly member: string;
   readonly id: number;
-  /** Normally the same in all tickets of a member. Those in the state of a long-running group can differ. */
+  /**
+   * The length of the member's lease. It is normally the same in all its tickets, but can differ in the state of a
+   * long-running group.
+   */
   leaseMs: number;
 }
 
 export interface Epoch {
   /** The group that the table belongs to. */
   readonly group: string;
-  /** It still waits for members to declare the locks that they hold from an earlier group. */
+  /** Whether the group still waits for members to declare the locks that they hold from an earlier group. */
   readonly isRecovering: boolean;
 }
 
@@ -28,7 +31,7 @@ export interface Renewal {
 
 /** An update of the table. A snapshot is the update of an empty table. */
 export interface LockUpdate {
-  /** Applied first. Another group empties the table. */
+  /** Applied before the operations. An epoch of another group empties the table. */
   readonly epoch?: Epoch;
   readonly operations: readonly Ticket[];
   readonly renewals: readonly Renewal[];
@@ -36,7 +39,10 @@ export interface LockUpdate {
 
 interface Queue {
   holder: Ticket | undefined;
-  /** In order of arrival. Most locks never have one, and a set for each would be most of the table's memory. */
+  /**
+   * The waiters, in order of arrival. The set is made on demand: most locks never have a waiter, and empty sets would
+   * take most of the table's memory.
+   */
   waiters: Set<Ticket> | undefined;
 }
 

@@ -1,7 +1,7 @@
 import type { Item } from './item.ts';
 import type { Entry } from './table.ts';
 
-/** A batch ends when it has reached either, so that reading it takes a few milliseconds. */
+/** A batch ends at either of these limits, so that decoding it takes only a few milliseconds. */
 const MAX_ITEMS = 500;
 const MAX_BYTES = 256 * 1024;
 
@@ -19,7 +19,10 @@ export class Batch {
   readonly #items: Item[] = [];
   #bytes = 0;
 
-  /** Takes the entry's present version. False if the batch is full; an empty batch takes an entry of any size. */
+  /**
+   * Adds a copy of the entry's current version. Returns false if the batch is full. An empty batch takes an entry of
+   * any size.
+   */
   add(entry: Item & Pick<Entry, 'bytes'>): boolean {
     const { map, key, stamp, json, ttlMs, endsAt } = entry;
     const count = this.#items.length;
@@ -68,6 +71,7 @@ function isHead(head: unknown): head is Head {
   if (!Array.isArray(head)) return false;
   const [map, key, stamp, ttlMs, leftMs]: unknown[] = head;
   const hasNames = typeof map === 'string' && typeof key === 'string';
-  // Unsafe integers pass: a write on top of the largest stamp would otherwise block its sender's queue.
+  // Unsafe integers are accepted. A write on top of the largest timestamp would otherwise be refused forever, and block
+  // its sender's queue.
   return hasNames && [stamp, ttlMs, leftMs].every(Number.isInteger);
 }

@@ -1,9 +1,12 @@
-/** From and to, by the write clock. */
+/** A period of time, by the write clock. */
 export type Span = readonly [from: number, to: number];
 
-/** What a copy of the maps has witnessed. With it, a key that the copy lacks can be told to be deleted rather than missed. */
+/**
+ * The periods whose writes a copy of the maps has seen. They tell whether a key that the copy lacks was deleted, or
+ * never arrived.
+ */
 export interface History {
-  /** The times whose writes have reached the copy, in order and apart. Each cold start leaves a gap. */
+  /** The periods whose writes have reached the copy, sorted and disjoint. Each cold start leaves a gap. */
   readonly spans: readonly Span[];
   /** The latest stamp of a tombstone that the copy has purged. */
   readonly forgotten: number;
@@ -11,9 +14,12 @@ export interface History {
 
 export const NO_HISTORY: History = { spans: [], forgotten: 0 };
 
-/** Beyond this, the earliest spans are dropped. A copy that claims less only keeps more. */
+/**
+ * Beyond this number, the earliest spans are dropped. That is safe: with a shorter history, fewer values are taken for
+ * deleted.
+ */
 const MAX_SPANS = 256;
-/** The write clock jumps by the network's latency all the time. That is no gap. */
+/** Shorter gaps between spans are closed, because the write clock often jumps by the network's latency. */
 const MIN_GAP_MS = 100;
 
 /** The history of a copy that has merged two others. */
@@ -33,8 +39,8 @@ export function assumedHistory(until: number, tombstoneTtlMs: number): History {
 }
 
 /**
- * Judges, by its stamp, a value that only `holder` has. It was deleted if `witness` saw the write, and has forgotten the
- * tombstones of a later time that `holder` missed.
+ * Returns a test for whether a value that only `holder` has was deleted. By the value's timestamp, that is so if
+ * `witness` saw the write, and has purged the tombstones of a later period that `holder` missed.
  */
 export function deletedAccordingTo(witness: History, holder: History): (stamp: number) => boolean {
   const missedUntil = lastMissed(witness, holder);
@@ -45,13 +51,19 @@ export function deletedAccordingTo(witness: History, holder: History): (stamp: n
     stamp >= earliest && stamp <= missedUntil && spanAt(witness, stamp) !== undefined;
 }
 
-/** Of a copy that has only fallen behind since a time. What it lacks proves no delete. */
+/**
+ * The history of a copy that has merely been out of date since `end`. A key that such a copy lacks is no evidence of a
+ * delete.
+ */
 export function historyUntil({ spans }: History, end: number): History {
   const earlier = spans.filter(([from]) => from <= end);
   return { spans: earlier.map(([from, to]) => [from, Math.min(to, end)]), forgotten: 0 };
 }
 
-/** For copies without a lineage: the cold starts of `one` that `other` has not had. Its first span may continue anything. */
+/**
+ * The cold starts that `one` has had and `other` has not, for copies without a lineage. The first span of `one` is
+ * skipped, because its history may have begun in mid-run.
+ */
 export function ownStarts(one: History, other: History): number[] {
   const [earliest = Number.POSITIVE_INFINITY] = other.spans[0] ?? [];
   const isOwn = (start: number): boolean =>
@@ -81,7 +93,7 @@ function lastMissed(witness: History, holder: History): number {
   for (const [from, to] of witness.spans.toReversed()) {
     const end = Math.min(to, witness.forgotten);
     const missed = spanAt(holder, end)?.[0] ?? end;
-    // Two members never date the start of one span quite alike.
+    // Allow a margin, because two members date the start of one span slightly differently.
     if (missed > from + MIN_GAP_MS) return missed;
   }
   return Number.NEGATIVE_INFINITY;

@@ -30,18 +30,21 @@ export function supersedes(theirs: Item, ours: Item): boolean {
   return rankOf(theirs) > rankOf(ours);
 }
 
-/** An expiry ends the version that has expired, but not one that a `touch` has extended meanwhile. */
+/**
+ * Breaks a tie of timestamps. The tombstone of an expiry beats the version that has expired, but not one that a `touch`
+ * has extended meanwhile.
+ */
 export function rankOf({ json, ttlMs }: Pick<Item, 'json' | 'ttlMs'>): number {
   if (json !== undefined) return ttlMs;
   return ttlMs === 0 ? Number.POSITIVE_INFINITY : ttlMs + 0.5;
 }
 
-/** The same for all versions of a key, on all members. Part of the wire format. */
+/** The hash of a key, which is the same for all its versions and on all members. Part of the wire format. */
 export function hashOfKey({ map, key }: Pick<Item, 'map' | 'key'>): number {
   return hashOf(key, hashOf(map, 0));
 }
 
-/** Covers all that {@link supersedes} compares. Part of the wire format. */
+/** The hash of a version. It covers every field that {@link supersedes} compares. Part of the wire format. */
 export function hashOfVersion({ stamp, ttlMs, json = '' }: Item, keyHash: number): number {
   return hashOf(json, fold(fold(keyHash, stamp), ttlMs));
 }

@@ -17,7 +17,7 @@ interface Holder {
   view: View | undefined;
   grantedUntil: number;
   revocations: number;
-  /** Undefined if one of them is unknown. */
+  /** The writes that the holder has missed. Undefined if one of them is unknown. */
   missed: Missed | undefined;
 }
 
@@ -27,7 +27,10 @@ interface Holder {
 export class LeaseGrants {
   readonly #holders = new BoundedMap<string, Holder>(MAX_HOLDERS);
 
-  /** Undefined if the member has told none. Unless it is a newcomer, it may read without a lease, and each write has to wait for it. */
+  /**
+   * The view that a member has announced, if any. A member without one, unless it is new, may read without a lease, so
+   * each write has to wait for it.
+   */
   viewOf(id: string): View | undefined {
     return this.#holders.get(id)?.view;
   }
@@ -37,7 +40,10 @@ export class LeaseGrants {
     if (view.number > (holder.view?.number ?? 0)) holder.view = view;
   }
 
-  /** Returns the number of revocations so far. If that has changed, the holder must catch up before it uses the lease. */
+  /**
+   * Grants a lease, and returns the number of revocations so far. If that number has changed, the holder must catch up
+   * before it uses the lease.
+   */
   grant(id: string, now: number, leaseMs: number): number {
     const holder = this.#holder(id);
     holder.grantedUntil = Math.max(holder.grantedUntil, now + leaseMs);
@@ -53,8 +59,9 @@ export class LeaseGrants {
   }
 
   /**
-   * This member has a write that the holder lacks. Returns for how long the holder may still read without it, as far as this
-   * grantor is concerned; undefined if the writer counts its quorum in an outdated view, which the holder may have retired.
+   * Revokes a holder's lease, because this member has a write that the holder lacks. Returns how long this member's
+   * grant still lets the holder read. Returns undefined if the writer counts its quorum in an outdated view, which the
+   * holder may no longer use.
    */
   revoke(
     id: string,
@@ -79,7 +86,7 @@ export class LeaseGrants {
     holder.missed = undefined;
   }
 
-  /** The member's process is gone. */
+  /** Forgets a holder whose process has ended. */
   forget(id: string): void {
     this.#holders.delete(id);
   }

@@ -1,7 +1,10 @@
 import { finite, flag, list, shape, text, tuple } from '../../encoding/shape.ts';
 import type { Span } from './history.ts';
 
-/** The life of a cluster from one cold start on, as far as a copy has followed it. Times are by the write clock. */
+/**
+ * One run of a cluster, from a cold start until the last time at which a copy followed it. Times are by the write
+ * clock.
+ */
 export type Timeline = readonly [id: string, from: number, until: number];
 
 /**
@@ -9,11 +12,14 @@ export type Timeline = readonly [id: string, from: number, until: number];
  * branches off a new timeline.
  */
 export interface Lineage {
-  /** Its id names the lineage. */
+  /** The latest timeline. Its id is the name of the lineage. */
   readonly current: Timeline;
   /** The other timelines whose writes the copy has, ordered by their ends. */
   readonly past: readonly Timeline[];
-  /** The current timeline began with one of several databases, so another may hold later writes. */
+  /**
+   * Whether the cluster had several databases (*siblings*), as with a file for each replica. Another one may then hold
+   * later writes.
+   */
   readonly hasSiblings: boolean;
 }
 
@@ -23,7 +29,11 @@ const MAX_PAST = 256;
 const isTimeline = tuple(text, finite, finite);
 const isLineage = shape({ current: isTimeline, past: list(isTimeline), hasSiblings: flag });
 
-/** Undefined if there is none, as without persistence. @throws {TypeError} when the data is something else */
+/**
+ * Decodes a lineage. Undefined if there is none, as without persistence.
+ *
+ * @throws {TypeError} when the data is something else
+ */
 export function lineageOf(data: unknown): Lineage | undefined {
   if (data === undefined || data === null) return undefined;
   const { current, past, hasSiblings } = Object(data);
@@ -61,7 +71,7 @@ export function isYounger({ current: one }: Lineage, { current: other }: Lineage
   return one[1] === other[1] ? one[0] > other[0] : one[1] > other[1];
 }
 
-/** Of two running clusters that become one. The older timeline goes on. */
+/** The lineage of two running clusters that merge. The older timeline continues. */
 export function mergeLineages(one: Lineage, other: Lineage): Lineage {
   const [older, younger] = isYounger(one, other) ? [other, one] : [one, other];
   return withTimelines(older, timelinesOf(younger));

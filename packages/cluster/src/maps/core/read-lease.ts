@@ -1,6 +1,6 @@
 import { leaseQuorum, type View } from './view.ts';
 
-/** A holder gives up this share of each lease, because the clocks of the others may run faster than its own. */
+/** A holder shortens each lease by this fraction, because the grantors' clocks may run faster than its own. */
 const DRIFT_SHARE = 0.05;
 
 /**
@@ -11,8 +11,8 @@ export class ReadLease {
   /** The latest view. */
   #view: View = { number: 0, peers: [] };
   /**
-   * The views by which a write may have gone on without this member, and not reached it since: the last one that all its
-   * peers have confirmed, and all later ones. Undefined until the first confirmation.
+   * The views in which a write may have completed without reaching this member: the last view that all its peers have
+   * confirmed, and all later ones. The lease must hold in each. Undefined until the first confirmation.
    */
   #inForce: View[] | undefined;
   /** The peers that have yet to confirm the latest view. */
@@ -46,20 +46,24 @@ export class ReadLease {
     this.#update();
   }
 
-  /** As {@link setPeers}, for a member that has just met its cluster: no earlier view says anything about that. */
+  /**
+   * As {@link setPeers}, for a member that has just found its cluster. Its earlier views say nothing about that
+   * cluster, and are dropped.
+   */
   restart(peers: readonly string[]): void {
     this.#inForce = undefined;
     this.setPeers(peers);
   }
 
-  /** A peer has learnt of a view, and afterwards this member has copied all that the peer held. */
+  /** Records that a peer knows a view, and that this member has since copied all that the peer held. */
   confirm(peer: string, view: View): void {
     if (view === this.#view && this.#unconfirmed.delete(peer)) this.#update();
   }
 
   /**
-   * A peer has granted a lease, and this member has each write for which that peer had revoked one.
-   * @param askedAt the lease counts from here, because the grant can have been on its way for any time
+   * Records a peer's grant. This member must already have each write for which that peer revoked an earlier lease.
+   *
+   * @param askedAt the lease counts from this time, because the grant can have been delayed for any time
    */
   grant(peer: string, askedAt: number, leaseMs: number): void {
     if (!this.#grants.has(peer)) return;

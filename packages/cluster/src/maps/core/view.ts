@@ -1,6 +1,6 @@
 import { majority } from '../../consensus/core/configuration.ts';
 
-/** The number before a member's first view. */
+/** The view number of a member that has not announced a view yet. */
 export const NO_VIEW = 0;
 
 /** The members from which one member takes its read leases: itself and its peers. */

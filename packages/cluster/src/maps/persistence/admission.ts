@@ -18,7 +18,7 @@ const IN_USE_MS = 7000;
 
 /** What a member knows about its cluster when it judges a database. */
 export interface Evidence {
-  /** Of the members whose maps the table has, and of those that are starting. */
+  /** The states of the members whose maps the table has copied, and of those that are starting. */
   readonly states: States;
   /** Whether the table holds anything that came from a peer. */
   readonly hasLiveData: () => boolean;
@@ -28,7 +28,9 @@ export interface Evidence {
 
 /** The permission to save to a database. */
 export interface Claim {
-  /** Goes with the first save, so that no row of this cluster is ever stored under another lineage. */
+  /**
+   * The checkpoint to write with the first save, so that no row of this cluster is ever stored under another lineage.
+   */
   readonly checkpoint: string | undefined;
 }
 
@@ -38,7 +40,10 @@ export class Admission {
   readonly #mergeLineage: string | undefined;
   /** The lineage that the database had before it was claimed, until its rows are loaded. */
   #claimed: Lineage | undefined;
-  /** Since when this member has waited to see whether another cluster uses the database, by the clock of that. */
+  /**
+   * When another cluster last saved to the database, by the database's clock. Set while this member watches for a
+   * further save.
+   */
   #watchedSince: number | undefined;
 
   constructor(parts: Parts, mergeLineage: string | undefined) {
@@ -72,7 +77,8 @@ export class Admission {
     const stored = storedSide(opened, checkpoint);
     const cluster = this.#clusterSide(opened, evidence);
     const isColdStart = !provenance.lineage && cluster.loaded === 0 && !evidence.hasLiveData();
-    // Nothing is awaited between this test and the new timeline: a peer that is met in between would go unchecked.
+    // Do not await between this test and the start of the new timeline. A peer that connected in between would go
+    // unchecked.
     if (stored === undefined || isShared || isColdStart) return this.#accept(checkpoint, stored);
     const accepted = acceptByLineage(stored, cluster, tombstoneTtlMs);
     if (accepted && cluster.lineage && !cluster.isBlank)
@@ -81,11 +87,11 @@ export class Admission {
     return history && this.#accept({ ...checkpoint, history }, stored);
   }
 
-  /** The table has the rows of the database, including those that were saved after its last checkpoint. */
+  /** Called when the table has all rows of the database, including those that were saved after its last checkpoint. */
   onLoaded(latestStamp: number): void {
     if (this.#claimed === undefined) return;
     const [id, from, until] = this.#claimed.current;
-    // The stand-in for the timeline of an earlier release has no duration.
+    // Skip the placeholder timeline of a database without a lineage, which has no duration.
     if (from < until) this.#parts.provenance.inherit([[id, from, latestStamp]]);
     this.#claimed = undefined;
   }

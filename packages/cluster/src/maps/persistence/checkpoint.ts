@@ -9,7 +9,10 @@ import {
 import { type Lineage, lineageOf } from '../core/lineage.ts';
 import type { Opened } from './store.ts';
 
-/** Checkpoints are written more often. Later rows came from members that had not reconciled, and prove nothing. */
+/**
+ * How far a history is extended beyond its last checkpoint. Checkpoints are more frequent than this, so later rows came
+ * from members that had not reconciled, and are no evidence of deletes.
+ */
 const MAX_TAIL_MS = 15_000;
 
 /** What a database says about itself. It is stored as JSON, and later releases may add fields. */
@@ -19,7 +22,10 @@ export interface Checkpoint {
   readonly lineage?: Lineage | undefined;
   /** How many members with other databases were running. They may have gone on without this one. */
   readonly peers: number;
-  /** Maps that have changed while they were excluded. Their rows are void. */
+  /**
+   * Maps that have changed while the option `exclude` listed them. Their rows are *void*: outdated, and never to be
+   * loaded.
+   */
   readonly voidMaps: readonly string[];
 }
 
@@ -31,7 +37,7 @@ export function withTail(history: History, latestStamp: number): History {
   return mergeHistories(history, { spans: [tail], forgotten: 0 });
 }
 
-/** The checkpoint that a database has, or the one that fits what it holds. */
+/** The checkpoint of a database. If it has none, one is derived from its last save. */
 export function checkpointOf(opened: Opened, tombstoneTtlMs: number): Checkpoint {
   const { legacySavedAt, checkpoint } = opened;
   if (checkpoint === undefined) {

@@ -5,7 +5,10 @@ import type { Writer, WriterOptions } from './writer.ts';
 
 export type Store = Omit<WriterOptions, 'onLoss'> & { readonly writer: Writer };
 
-/** The values that one comparison takes for deleted without a tombstone. Each is deleted only once the database has a copy. */
+/**
+ * The values that a comparison of table and database considers deleted although they have no tombstone. Each is deleted
+ * only after the database has saved a copy, from which `recoverDropped` can restore it.
+ */
 export class Dropped implements Disposable {
   readonly #store: Store;
   readonly #name: string;

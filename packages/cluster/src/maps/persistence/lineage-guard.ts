@@ -11,7 +11,7 @@ const TOPIC = '@ml/persist/1/lineage';
 
 interface Introduction {
   readonly lineage?: Lineage | undefined;
-  /** It has loaded its database, and has never held an item. */
+  /** Whether the sender has loaded its database, and has never held an item. */
   readonly isBlank?: boolean;
   /** Names the data key of its database. */
   readonly keyId?: string | undefined;
@@ -45,7 +45,8 @@ export class LineageGuard implements LinkGuard {
 
   async check(id: string, ask: (topic: string, body: unknown) => Promise<unknown>): Promise<void> {
     try {
-      // If this member has begun a timeline while it asked, the peer has yet to judge that.
+      // Repeat the exchange until the lineages are settled. If this member began a timeline during the request, the
+      // peer has not judged that timeline yet.
       while (!(await this.#meet(id, await ask(TOPIC, this.#introduction()))));
     } catch (error) {
       if (!isUnhandled(error)) throw error;
@@ -59,7 +60,10 @@ export class LineageGuard implements LinkGuard {
     return { lineage, keyId, isBlank: isBlank && isRestored };
   }
 
-  /** False if the decision is the peer's. */
+  /**
+   * Compares a peer's lineage with ours, and merges or refuses it. Returns false if the peer has to decide, because its
+   * cold start was the later one.
+   */
   async #meet(id: string, data: unknown): Promise<boolean> {
     const { provenance } = this.#parts;
     const { onMerged, onRefused } = this.#options;

@@ -15,7 +15,7 @@ import { PersistError } from './store.ts';
 export interface StoredSide {
   readonly lineage: Lineage;
   readonly history: History;
-  /** An earlier release wrote it last, so its lineage is only the id of its data key. */
+  /** Whether its last writer was a release without lineages. The id of its data key then serves as its lineage. */
   readonly isLegacy: boolean;
   /** It may be one of several databases of its cluster. */
   readonly hasSiblings: boolean;
@@ -37,13 +37,16 @@ export interface ClusterSide {
   readonly databases: number;
 }
 
-/** How the rows of a database compare with the table. Each time is the latest stamp of such a row, or 0. */
+/**
+ * How the rows of a database compare with the table. Each field is the latest timestamp among the rows of that kind, or
+ * 0 if there are none.
+ */
 export interface Survey {
   /** The table has the same version. */
   shared: number;
   /** The table has another version, or none. */
   different: number;
-  /** It would change the table. */
+  /** Rows that would change the table if they were merged. */
   unseen: number;
 }
 
@@ -94,7 +97,10 @@ export function acceptByRows(
   return acceptUntil(forkOf(stored.lineage, cluster.lineage) ?? 0, stored, rows);
 }
 
-/** Whether a cluster that has started apart from an older one began with data that the older one would have accepted. */
+/**
+ * Whether a cluster that has started separately may merge into an older one, because the older one would have accepted
+ * its database.
+ */
 export function mayJoin(younger: Lineage, older: Lineage, tombstoneTtlMs: number): boolean {
   const {
     current: [, loadedAt],
@@ -111,7 +117,10 @@ export function mayJoin(younger: Lineage, older: Lineage, tombstoneTtlMs: number
   );
 }
 
-/** For an accepted lineage. A new cluster that is given a stopped cluster's file looks like one that has lost its own. */
+/**
+ * Warns when an unrelated lineage is accepted. A new cluster that is given another cluster's file cannot be told from
+ * one that has lost its own file and gets it back.
+ */
 export function warnIfUnrelated({ log }: Runtime, accepted: Lineage, cluster: Lineage): void {
   if (!beganEmpty(cluster) || forkOf(accepted, cluster) !== undefined) return;
   log.warn(
@@ -121,8 +130,8 @@ export function warnIfUnrelated({ log }: Runtime, accepted: Lineage, cluster: Li
 }
 
 /**
- * Whether an unrelated file that was opened at a time may hold the data that a cluster has started without. Once the cluster's
- * first tombstones can have expired, a merge could undo its deletes, so an operator has to decide.
+ * Whether an unrelated file, opened at `openedAt`, may be the cluster's own lost data. That is assumed only until the
+ * cluster's first tombstones can expire. After that a merge could undo its deletes, so an operator has to decide.
  */
 function mayHaveLostFile(cluster: Lineage, openedAt: number, tombstoneTtlMs: number): boolean {
   const [, startedAt] = cluster.current;
@@ -142,14 +151,14 @@ function areConcurrent(stored: StoredSide, { lineage, serving }: ClusterSide): b
 
 function acceptUntil(fork: number, { history }: StoredSide, rows: Survey): History | undefined {
   if (rows.shared === 0 && rows.different === 0) return NO_HISTORY;
-  // A delete leaves no row in the end.
+  // A delete leaves no row once its tombstone is purged, so check `forgotten` too.
   const hasDiverged = Math.max(rows.different, history.forgotten) > fork;
   return hasDiverged ? undefined : historyUntil(history, fork);
 }
 
 /** One side has no lineage, so a common data key or a common write has to show that they are related. */
 function acceptLegacy(stored: StoredSide, cluster: ClusterSide, rows: Survey): History | undefined {
-  // The last replica to stop had no siblings left, but the others' files count it.
+  // The database of the last replica to stop records no siblings, but the other replicas' databases record it as one.
   const isAwaited = cluster.serving === 0 && cluster.lineage?.hasSiblings === true;
   const hasSiblings = stored.hasSiblings || isAwaited;
   if (cluster.knowsKey || rows.shared > 0) {

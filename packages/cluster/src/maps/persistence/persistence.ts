@@ -17,7 +17,7 @@ import { PersistError } from './store.ts';
 const TICK_MS = 1000;
 /** How long a start waits for the database's first answer, to fail fast on a wrong secret or a damaged file. */
 const OPEN_LIMIT_MS = 5000;
-/** How long reads wait after a pause, as for the peers. */
+/** How long reads wait for the database after a pause of this member. They wait as long for the peers. */
 const REFRESH_LIMIT_MS = 5000;
 /** How long a write to an excluded map waits for the checkpoint that voids the map's rows. */
 const VOID_LIMIT_MS = 2000;
@@ -36,7 +36,7 @@ export class Persistence {
   /** What reads wait for. Defined while the stage is `restoring`, and for a while after a pause. */
   #loading: Promise<void> | undefined;
   #voiding: Promise<unknown> | undefined;
-  /** Why the table lacks rows of the database, although that works. It is final while the stage is `restoring`. */
+  /** Why the table lacks rows although the database is reachable. In the stage `restoring`, this error is final. */
   #obstacle: PersistError | undefined;
   /** How many writes were unsaved at the last {@link stop}. */
   #unsavedAtStop: number | undefined;
@@ -158,7 +158,7 @@ export class Persistence {
     else this.#onExcludedChange(entry.map);
   }
 
-  /** An entry has changed, but not by a write of this member. */
+  /** Called when an entry has changed other than by a write of this member. */
   merged(entry: Entry, oldJson: string | undefined, oldStamp: number): void {
     const { reader, writer } = this.#parts;
     const hadSameStamp = oldJson !== undefined && oldStamp === entry.stamp;
@@ -172,7 +172,7 @@ export class Persistence {
     } else this.#rounds.receive(entry);
   }
 
-  /** The table had no room for a value, which the database may be the last to have. */
+  /** Called when the table had no room for a value, of which the database may now have the only copy. */
   overflowed(): void {
     if (!this.#parts.reader.isMerging) this.#reconciler.invalidate();
   }
@@ -289,7 +289,7 @@ export class Persistence {
     });
   }
 
-  /** This member will never serve, or never again. */
+  /** Stops this member from serving maps, for good. */
   #fail(error: PersistError): void {
     if (this.guard.isQuarantined) return;
     this.guard.isQuarantined = error instanceof LineageError;
@@ -306,7 +306,7 @@ export class Persistence {
 
   #tick(): void {
     if (!this.isRestored || this.#unsavedAtStop !== undefined) return;
-    // Reports a stall first.
+    // If this member has just stalled, this call makes `Health` report it before the round starts.
     void this.#parts.context.members.health.untilConfirmed();
     this.#parts.writer.tick();
     if (!this.#rounds.isBusy) void this.#run('routine');
@@ -340,7 +340,7 @@ export class Persistence {
     this.#loading = loading;
   }
 
-  /** The rows of the map would undo this change if the map were ever stored again. */
+  /** Marks the rows of an excluded map as void. They would undo this change if the map were ever persisted again. */
   #onExcludedChange(map: string): void {
     const { voidMaps } = this.#reconciler;
     if (voidMaps.has(map) || this.#parts.savers.someoneSaves(map)) return;

@@ -9,7 +9,10 @@ import type { Survey } from './lineage-rules.ts';
 import { type Page, PersistError, type StoredItem } from './store.ts';
 
 const ENTRIES_PER_TURN = 5000;
-/** On a tight heap, a usual page causes several major collections with no pause in between. */
+/**
+ * The rows in a page when the heap is nearly full. A page of the usual size would then cause several major garbage
+ * collections in a row.
+ */
 const TIGHT_PAGE_ROWS = 50;
 
 interface ReaderOptions extends Store {
@@ -18,7 +21,7 @@ interface ReaderOptions extends Store {
 
 /** What {@link Reader.reconcile} compares. */
 export interface Sides {
-  /** Of the table. */
+  /** The history of the table. */
   readonly history: History;
   readonly checkpoint: Checkpoint;
   /** For how long nobody has used the database. */
@@ -58,7 +61,8 @@ export class Reader {
   async readSince(time: number): Promise<void> {
     const { members } = this.#options.context;
     await this.#scan(Math.max(1, time), (row, now) => {
-      // A later write of this member has to win, although the row's writer never told it its clock.
+      // Advance the write clock, so that a later write of this member wins. The row's writer may never have sent this
+      // member its clock.
       if (this.#merge(this.#itemOf(row, now))) members.writeClock.observe(row.stamp);
     });
   }
@@ -100,7 +104,7 @@ export class Reader {
       const item = this.#itemOf(row, now);
       const known = table.get(row.map, row.key);
       outcome.latestStamp = Math.max(outcome.latestStamp, row.stamp);
-      // An older tombstone says as little about a value as no row does.
+      // Treat an older tombstone like a missing row: the table's value stays in `unsaved`, and is judged below.
       if (known !== undefined && item.json === undefined && supersedes(known, item)) return;
       if (known !== undefined) unsaved.delete(known);
       const isNewValue =
@@ -113,12 +117,14 @@ export class Reader {
         if (known.stamp === row.stamp && known.json !== undefined) writer.noteTie(known);
         writer.queue.add(known);
       } else if (item.endsAt <= now && (known !== undefined || item.endsAt > now - idleMs)) {
-        // A tombstone has to reach the other copies, so downtime does not count towards its life.
+        // Keep the tombstone. It still has to reach the other copies, so the cluster's downtime does not count towards
+        // its TTL.
         this.#delete(item);
       } else if (this.#merge(item)) outcome.loaded += 1;
     };
     const damaged = await this.#scan(0, compare, () => dropped.flush());
-    // Otherwise the rows that a restore has taken away would count as deleted.
+    // Give up if the database was replaced during the scan, or the rows that a restore has removed would count as
+    // deleted.
     if (!(await sides.isIntact())) return undefined;
     if (damaged.length > 0) this.#onDamage(damaged, sides.needsEveryRow);
 
@@ -157,7 +163,8 @@ export class Reader {
       for (const row of page.items) if (covers(row.map)) visit(row, now);
       damaged.push(...page.damaged);
       await afterPage?.();
-      // Otherwise it would be decrypted during the pause.
+      // Wait for the next page first, or it would be decrypted during the pause that is meant for the garbage
+      // collector.
       await next;
       await paceLoad(context, startedAt);
     }

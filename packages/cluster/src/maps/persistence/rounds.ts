@@ -12,7 +12,7 @@ const CHECKPOINT_INTERVAL_MS = 5000;
 const PRUNE_INTERVAL_MS = 600_000;
 /** A row stays until the table has purged its tombstone, and a checkpoint says so. */
 const PRUNE_DELAY_MS = 2000;
-/** After a scan, so many times its duration pass before the next. */
+/** The pause after a scan of the database, as a multiple of the scan's duration. */
 const SCAN_PAUSE = 4;
 const TURN_POLL_MS = 100;
 const LOG_INTERVAL_MS = 600_000;
@@ -20,28 +20,37 @@ const LOG_INTERVAL_MS = 600_000;
 /** `routine` does what is due. `full` also writes a checkpoint. `last` is as `full`, but reads nothing. */
 export type RoundKind = 'routine' | 'full' | 'last';
 
-/** The periodic work of a serving member: saves what its peers have not, writes checkpoints, and reads what unreplicated writers saved. */
+/**
+ * The periodic work of a serving member. It saves the writes that its peers have not saved, writes checkpoints, and
+ * reads the rows of `UnreplicatedWriters`.
+ */
 export class Rounds {
   readonly #parts: Parts;
   readonly #reconciler: Reconciler;
   readonly #log: LimitedLog;
   /** Other members' writes that the database may lack. Each is confirmed by all peers, or moves to the writer's queue. */
   #unconfirmed = new Set<Entry>();
-  /** Those that the peers are being asked about. */
+  /** The unconfirmed writes about which the peers are being asked. */
   #confirming = new Set<Entry>();
   /** Maps that were copied before the first save, and are unconfirmed as a whole. A full heap has no room to list their entries. */
   readonly #copiedMaps = new Set<string>();
   /** A member has gone since the last confirmation, and cannot confirm its writes. */
   #hasLostMember: boolean = false;
-  /** The last replica to stop has no peers left, but its file is still one of several. */
+  /**
+   * Whether any peer has ever used another database. The last replica to stop has no peers left, but its file is still
+   * one of several.
+   */
   #hadSiblings: boolean = false;
   #wasAbsent: boolean = false;
-  /** False once another cluster has used the database, whose secrets have to stay. A deploy ends that. */
+  /**
+   * Whether this member may revoke other secrets of the database. False after another cluster has used it, whose
+   * secrets must keep working, until a member leaves.
+   */
   #mayRevoke: boolean = true;
   /** Rounds run one after the other. */
   #last: Promise<unknown> = Promise.resolve();
   #pending = 0;
-  /** The last checkpoint without its history, to tell a change. */
+  /** The last checkpoint's `peers` and `voidMaps` as JSON, to detect a change. */
   #marks = '';
   #checkpointAt: number = Number.NEGATIVE_INFINITY;
   #prunedAt: number = Number.NEGATIVE_INFINITY;
@@ -75,7 +84,7 @@ export class Rounds {
     this.#mayRevoke = true;
   }
 
-  /** The others may have gone on without this member. */
+  /** Called when the others may have declared this member dead. */
   onAbsence(): void {
     this.#wasAbsent = true;
   }
@@ -198,7 +207,8 @@ export class Rounds {
     await this.#look({ checkpoint: JSON.stringify(checkpoint) });
     this.#marks = marks;
     this.#checkpointAt = context.runtime.clock.now();
-    // An unreplicated writer with other secrets would be locked out of its next cold start, and a newer peer knows the current ones.
+    // Do not revoke secrets while an unreplicated writer may run, since that would lock it out of its next cold start.
+    // Also leave it to a newer peer, which has the current secrets.
     if (!this.#mayRevoke || unreplicated.mayBeRunning || savers.hasNewerThan(opened?.now ?? 0))
       return;
     await writer.query(() => database.revokeOtherSecrets());
@@ -213,7 +223,7 @@ export class Rounds {
     const { savers, writer, unreplicated } = this.#parts;
     const { checkpoint, isPeer = (id) => savers.has(id), wasAbsent = false } = options;
     const saved = await writer.save([], { checkpoint, writersSince: unreplicated.writersSince });
-    // This look may span a pause that began during the round.
+    // If this member paused during the round, its list of peers may be outdated, so count no writer as a peer.
     unreplicated.see(saved, this.#wasAbsent && !wasAbsent ? () => false : isPeer, this.#wasAbsent);
     const [member] = unreplicated.lasting;
     if (member !== undefined) {

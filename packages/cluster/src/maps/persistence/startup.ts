@@ -49,7 +49,8 @@ export class Startup {
       await replicator.loading();
       const states = await savers.states();
       const hasCopy = await this.#copyFromPeer(states);
-      // Its copies are no real ones, so it could take any database for its own.
+      // A quarantined member gets only empty answers from its peers, so it could mistake any database for the
+      // cluster's.
       if (this.#options.guard.isQuarantined) return;
       // A deploy has to work during an outage. The rounds reconcile later.
       if (hasCopy && (reconciler.opened === undefined || writer.failure !== undefined)) return;
@@ -76,11 +77,14 @@ export class Startup {
     return false;
   }
 
-  /** Whether members with other databases ran beside this one's last user, and are still worth waiting for. */
+  /**
+   * Whether to keep waiting for members whose databases may be newer, because they were running at this database's last
+   * checkpoint.
+   */
   async #mayBeStale(states: States): Promise<boolean> {
     const { peers } = await this.#options.reconciler.open();
     const missing = peers - states.size;
-    // Whoever is reconciled has done the waiting, and now waits for this member.
+    // A reconciled peer has already waited for the others, and now waits for this member.
     if (missing <= 0 || [...states.values()].some(({ isReconciled }) => isReconciled)) return false;
     if (this.#mayWait(`${missing} of the members that had other databases have not started yet`))
       return true;

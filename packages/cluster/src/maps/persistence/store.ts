@@ -26,7 +26,10 @@ export interface MapDatabaseOptions {
 /** Members do not share a clock, so an item has the time that it has left. Infinity: it does not expire. */
 export interface StoredItem extends Omit<Item, 'endsAt'> {
   readonly leftMs: number;
-  /** It has beaten another value with the same stamp, which the database cannot tell from it. */
+  /**
+   * Whether the item has won a tie against another value with the same timestamp. The database compares only
+   * timestamps, so it has to be told.
+   */
   readonly isTieWinner?: boolean;
 }
 

@@ -11,7 +11,7 @@ const MAX_DEPARTED = 1024;
 
 /** How far a member has followed its database, by the database's clock. */
 export interface Position {
-  /** When it last looked at who saves there. */
+  /** When the member last read the database's list of writers. */
   readonly lookedAt: number;
   /** Rows that were saved since then may be missing from its table. */
   readonly unreadSince: number | undefined;
@@ -25,27 +25,29 @@ export class UnreplicatedWriters implements Position {
   readonly #departed = new BoundedMap<string, true>(MAX_DEPARTED);
   #marks = 0;
   #writers: ReadonlyMap<string, Generation> = new Map();
-  /** Those that were running at the last look, and the time of the first save at which each was seen. */
+  /**
+   * The unreplicated writers that were running at the last check, each with the time of its first save that was seen.
+   */
   #running: ReadonlyMap<string, number> = new Map();
 
-  /** The next look has to list the members that have saved since this time. */
+  /** The next check has to list the members that have saved since this time. */
   get writersSince(): number {
     return this.lookedAt - WINDOW_MS;
   }
 
-  /** Whether one has saved lately, and has not signed off. It may have crashed since. */
+  /** Whether an unreplicated writer has saved recently, and was not stopping then. It may have crashed since. */
   get mayBeRunning(): boolean {
     return this.#running.size > 0;
   }
 
-  /** Those that keep saving. */
+  /** The unreplicated writers that have kept saving for `REPORT_AFTER_MS`. */
   get lasting(): readonly string[] {
     const lasts = ([id, since]: readonly [string, number]): boolean =>
       (this.#writers.get(id)?.at ?? since) - since >= REPORT_AFTER_MS;
     return [...this.#running].filter(lasts).map(([id]) => id);
   }
 
-  /** The table has all that another member had at this position, or all that the database had. */
+  /** Continues from a position, after the table has copied a peer that was there, or has read the whole database. */
   resume({ lookedAt, unreadSince }: Position): void {
     this.lookedAt = lookedAt;
     this.unreadSince = unreadSince;
@@ -57,7 +59,11 @@ export class UnreplicatedWriters implements Position {
     else this.#markUnread(this.lookedAt - UNDELIVERED_MS);
   }
 
-  /** Has the unread rows read, if there are any. @throws what `readSince` throws */
+  /**
+   * Calls `readSince` for the unread rows, if there are any.
+   *
+   * @throws what `readSince` throws
+   */
   async read(readSince: (time: number) => Promise<void>): Promise<void> {
     const marks = this.#marks;
     if (this.unreadSince !== undefined) await readSince(this.unreadSince);
@@ -65,9 +71,11 @@ export class UnreplicatedWriters implements Position {
   }
 
   /**
-   * Takes note of a look.
+   * Checks the database's list of writers for unreplicated ones.
+   *
    * @param isPeer whether a member's writes reach this one by replication
-   * @param wasAbsent whether this member was paused or declared dead, so that a map handover may have passed it by
+   * @param wasAbsent whether this member was paused or declared dead, so that it may have missed a leaving member's
+   * handover
    */
   see({ after, writers }: Saved, isPeer: (id: string) => boolean, wasAbsent: boolean): void {
     const running = new Map<string, number>();

@@ -10,14 +10,14 @@ export interface CatchUpOptions {
   /** Whether this member is sure to have met its cluster. */
   readonly hasSearched: () => boolean;
   readonly isEmpty: () => boolean;
-  /** Whether the member was loaded before. Then newcomers wait for it, so it must not wait for them. */
+  /** Whether this member has caught up before. If so, new members wait for it, so it must not wait for them. */
   readonly wasLoaded: boolean;
 }
 
 /**
- * Pulls from every copy, in rounds, until one that is loaded has been among them, or it is certain that there is none.
- * Asking all of them, not one, also brings the writes that were acknowledged before their writer knew this member.
- * Returns whether the search was over throughout the last round. Rejects only when the signal aborts.
+ * Pulls from every peer, in rounds, until one of them had loaded the maps, or it is certain that none has. Pulling from
+ * all peers also brings the writes that were acknowledged before their writer knew this member. Returns whether the
+ * search for the cluster was over throughout the last round. Rejects only when the signal aborts.
  */
 export async function catchUp(options: CatchUpOptions): Promise<boolean> {
   const { runtime, copies, signal, hasSearched, isEmpty, wasLoaded } = options;

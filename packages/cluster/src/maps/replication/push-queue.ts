@@ -7,7 +7,7 @@ const RETRY_MS = 100;
 /** Calls `drain` when writes that nobody waits for have been collected for long enough. */
 export type Schedule = (drain: () => void) => Disposable;
 
-/** Waits until a lane has so many acknowledged writes. */
+/** A flush that waits until `count` writes of a lane are acknowledged. */
 interface Barrier {
   readonly count: number;
   readonly onPassed: (hasArrived: boolean) => void;
@@ -38,7 +38,7 @@ interface Flight {
 export class PushQueue implements Disposable {
   readonly #runtime: Runtime;
   readonly #send: (batch: Batch) => Promise<unknown>;
-  /** The next turn is the first one's. */
+  /** The lanes by map, in round-robin order: the first is served next. */
   readonly #lanes = new Map<string, Lane>();
   readonly #schedule: Schedule;
   readonly #window: () => number;
@@ -71,7 +71,7 @@ export class PushQueue implements Disposable {
     return this.#inFlight[0]?.sentAt ?? Number.POSITIVE_INFINITY;
   }
 
-  /** The entry leaves as scheduled, together with all others written until then. */
+  /** Queues an entry. It is sent as scheduled, together with all others that are written until then. */
   add(entry: Entry): void {
     if (this.#isClosed) return;
     const { map } = entry;
@@ -156,7 +156,7 @@ export class PushQueue implements Disposable {
     return taken;
   }
 
-  /** A lane that has more goes to the end. */
+  /** Counts acknowledged writes. A lane with further writes moves to the end of the round robin. */
   #acknowledge(lane: Lane, count: number): void {
     lane.acknowledged += count;
     this.#size = Math.max(0, this.#size - count);

@@ -6,8 +6,8 @@ import type { Link, Links } from './links.ts';
 /** How often the root is compared with a random peer. */
 const SYNC_INTERVAL_MS = 1000;
 /**
- * Writers push until they are acknowledged, so only a change of members leaves differences behind. This long after the last
- * one, the root is compared less often.
+ * After the members have been unchanged for this long, the root is compared less often. Writers push until they are
+ * acknowledged, so only a change of members leaves differences behind.
  */
 const CALM_AFTER_MS = 10_000;
 const CALM_SYNC_INTERVAL_MS = 5000;

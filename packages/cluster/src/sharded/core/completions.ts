@@ -20,7 +20,7 @@ export interface Call {
  * owns the key later answers another attempt with it.
  */
 export interface Completion extends Call {
-  /** The value that it has taken. Empty for other writes. */
+  /** The value that a `take` has returned. Empty for other writes. */
   readonly result: Value;
   /** As `Clock.now`. */
   readonly expiresAt: number;
@@ -46,7 +46,7 @@ export class Completions {
     return sequence <= (this.#acknowledged.get(caller) ?? 0);
   }
 
-  /** Those of an entry's records that are still needed. It remembers the entry for {@link takeIds}. */
+  /** Returns those of an entry's records that are still needed, and remembers the entry for {@link takeIds}. */
   keep(id: string, records: readonly Completion[], now: number): readonly Completion[] | undefined {
     const needed = records.filter((record) => record.expiresAt > now && !this.hasEnded(record));
     for (const { caller } of needed)

@@ -5,16 +5,17 @@ const MAX_DROPPED = 1024;
 
 interface Peer {
   nonce: number;
-  /** What this member did without it. It is told until it echoes the nonce. */
+  /** What this member did while it did not list the peer. The peer is told until it echoes the nonce. */
   apart: Apart;
   heard: Meeting | undefined;
 }
 
 /**
- * Finds out whether others have served this member's keys, after an exclusion or a partition. Synchronous, without I/O.
+ * Finds out whether other members have served this member's keys, after a partition or an *exclusion*, in which they
+ * declared this member dead. Synchronous, without I/O.
  *
- * Invariant: a peer that echoes the current nonce has answered after they met and after this member's last exclusion. If it had
- * dropped this member meanwhile, that answer has said so.
+ * Invariant: a peer that echoes the current nonce has answered after the two last met, and after this member's last
+ * exclusion. If the peer had dropped this member meanwhile, its answer has said so.
  */
 export class Divergence {
   readonly #peers = new Map<string, Peer>();
@@ -27,7 +28,7 @@ export class Divergence {
   #lastNonce = 0;
   #writes = 0;
   #hasWrittenInView: boolean = false;
-  /** Grows with `#writes`, and with that of each peer. */
+  /** Grows whenever this member or a peer has taken a write. */
   #writesHeard = 0;
 
   /** Whether this member, or one that it has heard, has taken a write. */
@@ -35,7 +36,12 @@ export class Divergence {
     return this.#writesHeard > 0;
   }
 
-  /** @param witness a peer that has asked about a key. If that never dropped this member, nobody else has served the key */
+  /**
+   * Whether other members may have newer values of this member's keys.
+   *
+   * @param witness a peer that has asked about a key. If that peer never dropped this member, nobody else has served
+   * the key
+   */
   mayBeStale(witness?: string): boolean {
     if (this.#state !== 'excluded') return this.#state === 'apart';
     return witness === undefined || !this.#witnesses.has(witness);
@@ -46,20 +52,27 @@ export class Divergence {
     return peer?.heard !== undefined && peer.heard.echo === peer.nonce;
   }
 
-  /** @param hasServed false for a newcomer: it meets the members one by one, and has done nothing without the later ones */
+  /**
+   * Adds a peer.
+   *
+   * @param hasServed false for a new member, which meets its peers one by one and has served nothing in the meantime
+   */
   meet(id: string, hasServed: boolean): void {
     const served = this.#writesHeard > (this.#dropped.get(id) ?? 0) ? 'wrote' : 'served';
     const apart = hasServed ? served : 'nothing';
     this.#peers.set(id, { nonce: ++this.#lastNonce, apart, heard: undefined });
   }
 
-  /** Returns whether this member may have missed writes that only that peer knew of. */
+  /** Removes a peer. Returns whether this member may have missed writes that only that peer knew of. */
   drop(id: string): boolean {
     if (this.#peers.delete(id)) this.#dropped.set(id, this.#writesHeard);
     return this.#witnesses.delete(id);
   }
 
-  /** Returns what the peer did while this member also served, the first time that it says so. */
+  /**
+   * Handles a peer's status. If both members have served keys while apart, returns what the peer did, but only the
+   * first time that the peer reports it.
+   */
   hear(id: string, meeting: Meeting, hasServed: boolean): Apart {
     const peer = this.#peers.get(id);
     if (peer === undefined) return 'nothing';
@@ -79,7 +92,7 @@ export class Divergence {
     return meeting.apart;
   }
 
-  /** The others may have declared this member dead, so no earlier answer counts. */
+  /** Invalidates all earlier answers of the peers, because they may have declared this member dead since. */
   markExcluded(): void {
     if (this.#state === 'current') this.#state = 'excluded';
     for (const [id, peer] of this.#peers) {
@@ -88,7 +101,7 @@ export class Divergence {
     }
   }
 
-  /** All peers have answered, and have sent what they hold of this member's keys. */
+  /** Called when all peers have answered, and have sent their entries of this member's keys. */
   markCurrent(): void {
     this.#state = 'current';
   }
@@ -97,7 +110,7 @@ export class Divergence {
     this.#hasWrittenInView = false;
   }
 
-  /** Returns whether the write is news for the peers. */
+  /** Counts a write. Returns true for the first write in the current view, of which the peers must be told. */
   recordWrite(): boolean {
     if (this.#hasWrittenInView) return false;
     this.#hasWrittenInView = true;

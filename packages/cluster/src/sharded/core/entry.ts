@@ -16,7 +16,7 @@ const WINDOW_SLACK_MS = 1;
  * neither a value nor shares, it is a tombstone.
  */
 export interface Entry {
-  /** By the write clock. 0 for a counter that nothing was written before. */
+  /** The register's timestamp, by the write clock. 0 for a counter that has only been incremented. */
   readonly stamp: number;
   readonly value: Value | undefined;
   readonly shares: readonly Share[] | undefined;
@@ -25,8 +25,8 @@ export interface Entry {
   /** When a counter expires by the write clock. Shares from then on belong to the next window. */
   readonly windowEnd: number;
   /**
-   * The last write of each caller, until that has its answer. They belong to the register: if a write loses a merge, its
-   * record goes with it, and the next attempt is carried out.
+   * The completion record of each caller's last write, kept until the caller has the answer. The records belong to the
+   * register: if a write loses a merge, its record is dropped too, and a retry is carried out again.
    */
   completions: readonly Completion[] | undefined;
   /** The token of a `fill` that is loading the value. The next write removes it. */
@@ -54,7 +54,10 @@ export function isTombstone({ value, shares }: Entry): boolean {
   return value === undefined && shares === undefined;
 }
 
-/** Whether a write that left no trace can have outdated it. Counters merge whatever has happened. */
+/**
+ * Whether a write or delete that this member has missed could have outdated the entry. Counters are exempt, because
+ * they always merge.
+ */
 export function canGoStale({ value, shares, lease }: Entry): boolean {
   return shares === undefined && (value !== undefined || lease !== undefined);
 }
@@ -71,13 +74,15 @@ export function latestStamp({ stamp, shares }: Entry): number {
   return shares?.reduce((latest, share) => Math.max(latest, share.stamp), stamp) ?? stamp;
 }
 
-/** What counts against `maxBytes`. Completion records do not: they last about a second. */
+/**
+ * The bytes of an entry that count against `maxBytes`. Completion records are left out, since they last about a second.
+ */
 export function bytesOf(id: string, { value, shares }: Entry): number {
   const bytes = typeof value === 'string' ? heapOfText(value) : valueBytes(value);
   return ENTRY_BYTES + heapOfText(id) + SHARE_BYTES * (shares?.length ?? 0) + bytes;
 }
 
-/** What counts against the size of a message. */
+/** The estimated size of an entry in a message. */
 export function messageBytesOf(id: string, { value, shares, completions }: Entry): number {
   let bytes = ENTRY_BYTES + id.length + SHARE_BYTES * (shares?.length ?? 0) + valueBytes(value);
   for (const { caller, result } of completions ?? [])
@@ -87,8 +92,9 @@ export function messageBytesOf(id: string, { value, shares, completions }: Entry
 }
 
 /**
- * A counter with its shares added to its register. Older copies of those shares lose against its stamp, so they are not
- * counted twice. Nor is anything that their owners add to them later.
+ * Folds a counter's shares into its register. Older copies of those shares lose against the new timestamp, so they are
+ * not counted twice. Increments that their owners add to them later are not counted at all.
+ *
  * @param kept how many of the latest shares stay as they are
  */
 export function compacted(entry: Entry, kept = 0): Entry {
@@ -99,7 +105,10 @@ export function compacted(entry: Entry, kept = 0): Entry {
   return { ...entry, stamp, value, shares: shares.length > 0 ? shares : undefined };
 }
 
-/** Idempotent, and commutative but for a tie of two values. Returns `ours` if `theirs` is an older register. */
+/**
+ * Merges two entries. The merge is idempotent, and commutative unless two values have the same timestamp. Returns
+ * `ours` if `theirs` is an older register.
+ */
 export function merge(ours: Entry, theirs: Entry): Entry {
   const isNewer =
     theirs.stamp > ours.stamp ||

@@ -4,7 +4,7 @@ import type { Value } from './value.ts';
 interface Write {
   /** The caller's write clock, so that a request which was delayed in a partition loses to later writes. */
   readonly stamp: number;
-  /** Undefined where a second attempt does no harm. */
+  /** Identifies the write, so that a retry is not applied twice. Undefined if a retry is harmless. */
   readonly call: Call | undefined;
 }
 
@@ -20,11 +20,14 @@ export interface SetOperation extends Write {
   readonly condition: { readonly expected: Value | undefined } | undefined;
 }
 
-/** A caller's attempt numbers skip to the next multiple of this when answers are lost, and so begin a new epoch. */
+/**
+ * When answers are lost, a caller's attempt numbers skip to the next multiple of this. Each such range of numbers is an
+ * *epoch*.
+ */
 export const EPOCH_SIZE: number = 2 ** 32;
 export const epochOf = (attempt: number): number => Math.floor(attempt / EPOCH_SIZE);
 
-/** An attempt whose answer was lost with its owner. */
+/** An attempt that got no answer, because its owner was lost. */
 export interface LostAttempt {
   readonly owner: string;
   readonly number: number;
@@ -36,7 +39,7 @@ export interface Increment {
   readonly by: number;
   readonly ttlMs: number;
   readonly lost?: readonly LostAttempt[] | undefined;
-  /** For hits that were allowed from escrow: the age of each, the oldest first. */
+  /** For hits that a member has allowed from its local allowance (see `escrow/`): the age of each, the oldest first. */
   readonly agesMs?: readonly number[];
 }
 
@@ -49,7 +52,10 @@ export type Operation =
   | SetOperation
   /** `take` answers with the value, and `delete` whether there was one. */
   | (Write & { readonly type: 'take' | 'delete' })
-  /** Takes the key's lease, if it has none or `replaces`. Answers with the token that is then in force. */
+  /**
+   * Takes the key's lease for a `fill`, if the key has no lease or has the token `replaces`. Answers with the token
+   * that is then in force.
+   */
   | { readonly type: 'lease'; readonly token: string; readonly replaces: string }
   | { readonly type: 'hasLease'; readonly token: string }
   /** Writes only under this lease, and answers whether it has. */
@@ -64,13 +70,16 @@ export type Operation =
 /** Where an operation comes from. */
 export interface Origin {
   readonly member: string;
-  /** The caller has been refused for long. */
+  /** Whether the caller's attempts have been refused for a long time. */
   readonly isOverdue: boolean;
   /** Grows with each batch that the member sends. 0: not known. */
   readonly attempt: number;
 }
 
-/** A counter, and the milliseconds until it expires: clocks of machines differ. */
+/**
+ * A counter's value, and the milliseconds until it expires. The time is relative, because the clocks of machines
+ * differ.
+ */
 export type Count = readonly [value: number, leftMs: number];
 
 /** A result that the caller turns into an error. */

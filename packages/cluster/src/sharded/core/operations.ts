@@ -21,7 +21,7 @@ import { EARLIER, isCounted, type Share, withRepeat } from './share.ts';
 import type { Table } from './table.ts';
 import { detached, isSameValue, MAX_VALUE_BYTES, type Value } from './value.ts';
 
-/** The smallest step between stamps, in milliseconds. It still counts in the year 4000. */
+/** The smallest step between timestamps, in milliseconds. A float can still represent it in the year 4000. */
 const STAMP_STEP = 1 / 64;
 /** In floating point, `now + ttl - now` can exceed `ttl`, which would round a window of 60 s up to 61. */
 const ROUNDING_ERROR_MS = 0.001;
@@ -29,17 +29,23 @@ const MAX_MESSAGE_BYTES = MAX_VALUE_BYTES + 500_000;
 /** A counter with more shares is compacted even while a former owner may be counting behind a partition. */
 const MAX_SHARES = 4;
 
-/** The result of an operation that has not been carried out. Its caller, if it still waits, asks again. */
+/** The result of an operation that was refused for now. Its caller retries it, unless it has given up. */
 export const NOT_NOW: unique symbol = Symbol('not now');
 
-/** `write`: its answer has to wait for the backups. `hit`: a counter has changed. */
+/**
+ * How an entry has changed. `write`: the answer has to wait for the backups. `hit`: a counter was incremented. `lease`:
+ * a `fill` has taken the key's lease.
+ */
 export type Change = 'write' | 'hit' | 'lease';
 
 export interface OperationsOptions {
   readonly self: string;
   readonly table: Table;
   readonly clock: { read(): number };
-  /** Whether shares always note attempts, so that no increment counts twice after a crash. */
+  /**
+   * Whether each share always records the attempts that it has counted, so that no increment counts twice after a
+   * crash.
+   */
   readonly countsOnce: boolean;
   readonly cluster: {
     has(id: string): boolean;
@@ -79,7 +85,10 @@ export class Operations {
     this.#floor = this.#options.clock.read();
   }
 
-  /** This member may have been evicted. Its shares note the recent attempts, so that a merge cancels their repeats. */
+  /**
+   * Called when the others may have declared this member dead. Records the recent attempts in its shares, so that a
+   * merge can cancel those that their callers have retried at a backup.
+   */
   onExcluded(now: number): void {
     for (const { id, caller, attempt, stamp } of this.recentHits.keep(now)) {
       const shares = this.#table.peek(id, now)?.shares;
@@ -132,7 +141,8 @@ export class Operations {
       this.#options.onChange(id, 'write');
       return write.type === 'take' ? last.result : true;
     }
-    // Its caller has given up. It may have taken effect before, and would undo that caller's later write.
+    // The caller has given this write up. It may already have taken effect, and applying it now could undo that
+    // caller's later write.
     if (call && (this.#table.hasEnded(call) || (last?.sequence ?? 0) > call.sequence))
       return NOT_NOW;
 
@@ -141,7 +151,8 @@ export class Operations {
     if (write.type === 'set' && write.condition && !isSameValue(found, write.condition.expected))
       return false;
 
-    // Deleting nothing changes no value, so it needs no record. Its tombstone voids a lease, and holds in a partition.
+    // Deleting an absent key changes no value, so it needs no completion record. It still writes a tombstone, which
+    // cancels a lease and wins against older writes after a partition.
     const hasEffect = write.type === 'set' || found !== undefined;
     const entry = this.#written(old, found, write, now);
     entry.completions = old?.completions;
@@ -162,11 +173,12 @@ export class Operations {
     return register(stamp, detached(write.value), kept ?? expiryOf(write.ttlMs, now));
   }
 
-  /** Undefined if the entry is stored. */
+  /** Stores an entry. Returns undefined on success, or else the reason. */
   #store(id: string, entry: Entry, now: number): Failure | typeof NOT_NOW | undefined {
     const reason = isTombstone(entry) ? undefined : this.#table.refusal(id, entry);
     if (reason !== undefined) return { failure: 'full', reason };
-    // A large value that was taken stays in its record until the taker acknowledges it. No backup could be sent meanwhile.
+    // A large value that `take` has returned stays in its completion record until the caller acknowledges it. Until
+    // then, the entry may be too large to send to a backup.
     if (messageBytesOf(id, entry) > MAX_MESSAGE_BYTES) return NOT_NOW;
     this.#table.set(id, entry, now);
     this.#options.onChange(id, 'write');
@@ -184,7 +196,8 @@ export class Operations {
     const token = wanted || `${this.#options.self} ${this.#lastLease}`;
     // The key holds a counter, so store no fill lease.
     if (old?.shares !== undefined) return token;
-    // The least possible stamp: a lease is no write, and must not beat one that was made behind a partition.
+    // Use the lowest possible timestamp. A lease is no write, and must not win against one that was made behind a
+    // partition.
     const stamp = after(Math.max(old?.stamp ?? 0, this.#table.clearedAt));
     this.#table.set(id, { ...(old ?? this.#table.tombstone(0, now)), stamp, lease: token }, now);
     this.#options.onChange(id, 'lease');
@@ -211,7 +224,7 @@ export class Operations {
     for (const share of found?.shares ?? []) this.#forgetRepeats(share, now);
 
     const isDue = found !== undefined && this.#shouldCompact(found, origin, now);
-    // The latest owners are those that may still be counting on the other side.
+    // Keep the shares of the last two owners, which may still be counting on the other side of a partition.
     const old = isDue ? compacted(found, cluster.mayBePartitioned(now) ? 2 : 0) : found;
     const own = old?.shares?.find(({ owner }) => owner === self);
     if (old !== undefined && own !== undefined) {
@@ -249,7 +262,10 @@ export class Operations {
     return count;
   }
 
-  /** A repeat is no duplicate if its former owners are back and have not counted it, or are gone for good. */
+  /**
+   * Drops a share's records of retried increments once they can no longer turn out to be duplicates: the former owners
+   * are back and have not counted them, or are gone for good.
+   */
   #forgetRepeats(share: Share, now: number): void {
     const { cluster } = this.#options;
     const isOpen = share.repeats?.some(({ lost }) =>
@@ -263,7 +279,8 @@ export class Operations {
     const { self, cluster } = this.#options;
     let foreign = 0;
     for (const { owner } of shares) if (owner !== self) foreign += 1;
-    // An overdue hit counts while earlier ones are on their way. Those would be lost, as would hits behind a partition.
+    // An overdue increment is applied while earlier shares may still be in transit. Compaction would lose those, and so
+    // it would the increments behind a partition.
     if (foreign === 0 || isOverdue) return false;
     return foreign >= MAX_SHARES || !cluster.mayBePartitioned(now);
   }

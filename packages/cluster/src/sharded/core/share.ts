@@ -1,8 +1,11 @@
 import { epochOf, type LostAttempt } from './operation.ts';
 
-/** After a caller's id, it names that caller's last counted attempt of the epoch before. */
+/** A suffix for a caller's id in `attempts`. That key holds the caller's last counted attempt of the previous epoch. */
 export const EARLIER = '\n';
-/** Of one caller in one share. The earliest stay: the later ones were sent to an owner that had stopped reading. */
+/**
+ * The most retries of one caller that a share records. The earliest are kept, because the later ones went to an owner
+ * that had already stopped reading.
+ */
 const MAX_REPEATS = 256;
 
 /** What one owner has added to a counter since `stamp`. Only that owner changes it, and raises `revision` each time. */
@@ -11,20 +14,26 @@ export interface Share {
   readonly stamp: number;
   count: number;
   revision: number;
-  /** For each caller, the number of its last attempt that is in `count`. Rate limits note it only after an eviction. */
+  /**
+   * For each caller, the number of its last attempt that `count` includes. Rate limits record it only after the owner
+   * was declared dead.
+   */
   attempts: Record<string, number> | undefined;
-  /** Any member removes one when it knows whether the former owner has counted it. */
+  /**
+   * The retried increments in `count`. Any member removes a record once it knows whether the former owner has counted
+   * that increment too.
+   */
   repeats?: readonly Repeat[] | undefined;
 }
 
-/** Increments in a share that the former owner may have counted too. */
+/** Increments that a caller has retried after their answer was lost. The former owner may have counted them too. */
 export interface Repeat {
   readonly caller: string;
   readonly lost: readonly LostAttempt[];
   readonly by: number;
 }
 
-/** Orders two copies of one share. */
+/** Whether `share` is the newer of two copies of one share. */
 export function isLater(share: Share, than: Share | undefined): boolean {
   if (share.revision !== than?.revision) return share.revision > (than?.revision ?? -1);
   return (share.repeats?.length ?? 0) < (than.repeats?.length ?? 0);
@@ -44,7 +53,7 @@ export function isCounted(shares: readonly Share[], { caller, lost }: Repeat): b
 
 const numberOf = ({ lost }: Repeat): number => lost[0]?.number ?? 0;
 
-/** The increments of one lost batch share a record. */
+/** Adds the record of a retry. The increments of one lost batch share a record. */
 export function withRepeat(repeats: readonly Repeat[], added: Repeat): readonly Repeat[] {
   const own = repeats.filter(({ caller }) => caller === added.caller);
   const same = own.findLast((each) => numberOf(each) === numberOf(added));
@@ -54,7 +63,10 @@ export function withRepeat(repeats: readonly Repeat[], added: Repeat): readonly 
   return [...repeats, added].filter((each) => own.length < MAX_REPEATS || each !== latest);
 }
 
-/** A share without the repeats that another has counted. Each member that merges these shares gets the same. */
+/**
+ * Subtracts from a share the retried increments that another share has counted too. Every member that merges these
+ * shares gets the same result.
+ */
 export function withoutDuplicates(share: Share, _at: number, all: readonly Share[]): Share {
   if (share.repeats === undefined) return share;
   const repeats = share.repeats.filter((repeat) => !isCounted(all, repeat));

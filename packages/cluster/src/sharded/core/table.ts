@@ -5,7 +5,7 @@ import { bytesOf, type Entry, isTombstone, latestStamp, merge, register } from '
 
 /** Tombstones outlast a one-day partition, plus an hour to rejoin. */
 const TOMBSTONE_MS = 25 * 3_600_000;
-/** The share of the table's memory that tombstones can take besides. */
+/** The further memory that tombstones can take, as a fraction of the table's limit. */
 const TOMBSTONE_SHARE = 1 / 8;
 /** How often completion records are looked at for their expiry. Acknowledgements free most of them long before. */
 const PRUNE_INTERVAL_MS = 10_000;
@@ -18,7 +18,7 @@ export interface TableOptions {
   /** Whether the least recently used entries make room for others. */
   readonly evicts: boolean;
   readonly keepsTombstones: boolean;
-  /** An entry that had not expired has made room. */
+  /** Called when an entry is evicted before its expiry. */
   readonly onEvicted: () => void;
   readonly onExpired?: (id: string, entry: Entry) => void;
 }
@@ -65,7 +65,7 @@ export class Table {
     return this.#entries.size + this.#tombstones.size === 0;
   }
 
-  /** The highest stamp that it has held. */
+  /** The highest timestamp that the table has ever held. */
   get latestStamp(): number {
     return this.#latestStamp;
   }
@@ -75,7 +75,10 @@ export class Table {
     return this.#clearedAt;
   }
 
-  /** A write up to this stamp may have been evicted, here or in a peer. It no longer hides the value that it replaced. */
+  /**
+   * Writes up to this timestamp may have been evicted, here or at a peer. An evicted write no longer hides the value
+   * that it replaced.
+   */
   get evictedUpTo(): number {
     return this.#evictedUpTo;
   }
@@ -84,7 +87,7 @@ export class Table {
     this.#evictedUpTo = Math.max(this.#evictedUpTo, stamp);
   }
 
-  /** Can be a tombstone. The shares of a counter may be changed in place. */
+  /** The entry of an id, which can be a tombstone. The caller may change the shares of a counter in place. */
   get(id: string, now: number): Entry | undefined {
     return this.#unlessExpired(id, this.#entries.get(id) ?? this.#tombstones.peek(id), now);
   }
@@ -94,7 +97,7 @@ export class Table {
     return this.#unlessExpired(id, this.#entries.peek(id) ?? this.#tombstones.peek(id), now);
   }
 
-  /** Why an owner cannot write an entry. */
+  /** The reason why this member has no room for an entry, or undefined if it has room. */
   refusal(id: string, entry: Entry): string | undefined {
     const { maxBytes, evicts, memory } = this.options;
     const bytes = bytesOf(id, entry);
@@ -134,7 +137,7 @@ export class Table {
     return register(stamp, undefined, now + TOMBSTONE_MS);
   }
 
-  /** Removes an entry without a trace. */
+  /** Removes an entry without leaving a tombstone. */
   drop(id: string): void {
     if (!this.#entries.delete(id)) this.#tombstones.delete(id);
   }
@@ -144,7 +147,7 @@ export class Table {
     return [...this.#entries.rkeys(), ...this.#tombstones.rkeys()];
   }
 
-  /** Deletes all that was written up to a stamp, and all of that which arrives later. */
+  /** Deletes all writes up to a timestamp, including those that arrive later. */
   clear(stamp: number, now: number): void {
     if (!(stamp > this.#clearedAt)) return;
     this.#clearedAt = stamp;

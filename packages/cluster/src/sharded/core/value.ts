@@ -6,7 +6,7 @@ import { decodeValue, encodeValue } from '../../encoding/payload.ts';
 export const MAX_VALUE_BYTES = 16_000_000;
 const NO_HEAD = new Uint8Array();
 
-/** Bytes hold any other value, as MessagePack. */
+/** A stored value. Anything but a string or a number is stored as MessagePack. */
 export type Value = string | number | Uint8Array;
 
 /** A value that the caller cannot change any more. @throws {MessageDataError} */
@@ -26,7 +26,7 @@ export function valueBytes(value: Value | undefined): number {
   return typeof value === 'object' ? value.length : 0;
 }
 
-/** Bytes that arrive are a view of their whole message. */
+/** Copies received bytes, which would otherwise keep their whole message in memory. */
 export function detached(value: Value): Value {
   return typeof value === 'object' && value.length < value.buffer.byteLength
     ? new Uint8Array(value)
@@ -39,6 +39,6 @@ export function isSameValue(one: Value | undefined, other: Value | undefined): b
   if (one === undefined || other === undefined) return false;
   if (typeof one === 'object' && typeof other === 'object' && one.length !== other.length)
     return false;
-  // Bytes can hold a string or a number too, which `toJSON` has made.
+  // MessagePack bytes can also hold a string or a number, if `toJSON` has returned one.
   return isEqual(fromStored(one), fromStored(other));
 }

@@ -1,7 +1,7 @@
 import { encodeUtf8, fnv1a } from '@ml/wire';
 import { Owners } from '../../members/rendezvous.ts';
 
-/** A member that owns keys, and the units of failure that it shares with others. */
+/** A member that owns keys, and its failure domains. */
 export interface Owner {
   readonly id: string;
   readonly zone: string;
@@ -10,7 +10,7 @@ export interface Owner {
 
 /** The members of a store and the owners of its keys, as one member sees them. */
 export interface View {
-  /** Equal in two members if they see the same. */
+  /** A hash of the members and the owners. Two members with the same view have the same digest. */
   readonly digest: number;
   /** All members with the store, including this one and those that are leaving. */
   readonly members: readonly string[];
@@ -30,13 +30,19 @@ export function viewOf(members: readonly string[], owners: readonly Owner[]): Vi
   };
 }
 
-/** A view in which the owners of both own keys. Whoever is a replica of a key in it is one in each of the two that has it. */
+/**
+ * The union of two views. A member that is a replica of a key in the union is also one in each view that lists the
+ * member.
+ */
 export function unionOf(one: View, other: View): View {
   const all = new Map([...one.ownersById, ...other.ownersById]);
   return all.size === one.ownersById.size ? one : viewOf([...all.keys()], [...all.values()]);
 }
 
-/** The owner of a key, then its backups: by rank, but first from further zones, and then from further hosts. */
+/**
+ * The owner of a key, followed by its backups. They are chosen by rendezvous hashing, but with a preference for another
+ * zone, and then for another host.
+ */
 export function replicasOf(view: View, key: string, backups: number): readonly string[] {
   const chosen: Owner[] = [];
   const priority = (owner: Owner): number => distance(owner, chosen);
