@@ -62,7 +62,7 @@ test.for([
       ({ kind }) => kind === 'Deployment',
     );
     const { args = [] } = deployment?.spec.template.spec.containers[0] ?? {};
-    const guide = read(`../docs/guides/observe${product === 'pyroscope' ? '-pyroscope' : ''}.md`);
+    const guide = read('../docs/guides/observe.md');
     const urls = guide.match(new RegExp(`http://${product}[^\`]+`, 'g')) ?? [''];
     const running = `${block}: {}\nmemberlist: { cluster_label: shop, join_members: [dns+gossip:7946] }`;
     for (const url of urls) {
