@@ -67,14 +67,6 @@ async function metricsPage(): Promise<string> {
 
 Under prom-client's \`AggregatorRegistry\`, the values of all workers are summed, unless the type names another aggregation.
 
-## \`@ml/cluster\`
-
-\`joinCluster({ metrics })\` registers these metrics in your prom-client registry. Those of jobs and locks appear when you call \`once()\` or \`locks()\`, and
-\`ml_cluster_persist_*\` appear with the option \`persist\`. \`joinCluster()\` also
-registers the gossip, transport and store metrics in the table of \`ml-server\`. \`job_name\` has at most 500 values; more jobs are summed as \`(other)\`.
-
-${metricTable(ofCluster.filter(({ name }) => !shared.has(name)))}
-
 ## Tasks of a ring
 
 \`runPerKey()\` registers these with the \`metrics\` of its ring or store. The label \`name\` is the ring's name, and several calls on one ring are summed.
@@ -92,6 +84,14 @@ Some metrics exist only with certain settings. \`pyroscope_ring_member_*\` need 
 propagation tracker exist only when those features are on.
 
 ${metricTable(ofServer)}
+
+## \`@ml/cluster\`
+
+\`joinCluster({ metrics })\` registers these metrics in your prom-client registry. Those of jobs and locks appear when you call \`once()\` or \`locks()\`, and
+\`ml_cluster_persist_*\` appear with the option \`persist\`. \`joinCluster()\` also
+registers the gossip, transport and store metrics in the table of \`ml-server\`. \`job_name\` has at most 500 values; more jobs are summed as \`(other)\`.
+
+${metricTable(ofCluster.filter(({ name }) => !shared.has(name)))}
 `;
 }
 

@@ -4,7 +4,9 @@ import { parse } from 'yaml';
 
 const read = (path: string) => readFileSync(new URL(`../../${path}`, import.meta.url), 'utf8');
 
-const [ofPackages = '', ofServer = ''] = read('docs/reference/metrics.md').split('## `ml-server`');
+const [ofPackages = '', ofServer = ''] = read('docs/reference/metrics.md').split(
+  /^## `(?:ml-server|@ml\/cluster)`$/m,
+);
 const namesIn = (text: string) =>
   [...text.matchAll(/^\| `(\w+)` \|/gm)].map(([, name = '']) => name);
 const documented = new Set(namesIn(ofServer));
