@@ -115,7 +115,7 @@ async function instances(count: number): Promise<boolean> {
     const [first] = running;
     if (first === undefined) return;
     network.kill(first.host);
-    void first.kv?.[Symbol.asyncDispose]();
+    void first.kv?.close();
     running.delete(first);
     list();
   });

@@ -1,5 +1,6 @@
 // Simulates one cluster, and prints the cost of each phase as a line of JSON.
 import { argv, cpuUsage, memoryUsage, resourceUsage, stderr, stdout } from 'node:process';
+import { gossipPortOf } from '@ml/gossip/internal';
 import { SimCluster } from '@ml/sim';
 import { PhaseProfiler } from './profiler.ts';
 import type { PhaseCost, SimTask } from './protocol.ts';
@@ -61,7 +62,7 @@ function tellProgress(): void {
   toldAt = performance.now();
   const seen = cluster.live.map(({ memberlist }) => memberlist?.memberCount ?? 0);
   const queued = cluster.live.reduce(
-    (sum, { memberlist }) => sum + (memberlist?.queuedBroadcasts ?? 0),
+    (sum, { memberlist }) => sum + (gossipPortOf(memberlist)?.queuedBroadcasts ?? 0),
     0,
   );
   const { user, system } = cpuUsage();

@@ -1,6 +1,7 @@
 // A replica that writes to a map all the time: map-writer.mjs <name> [seed ...]. Prints its address, then reports as JSON lines.
 import { setTimeout as sleep } from 'node:timers/promises';
 import { joinCluster } from '@ml/cluster';
+import * as internal from '@ml/kv/internal';
 
 const [name, ...join] = process.argv.slice(2);
 const cluster = await joinCluster({ name, join, host: '127.0.0.1', port: 0 });
@@ -41,6 +42,7 @@ async function report() {
     complete[writer] = 0;
     while (isDone(complete[writer] + 1)) complete[writer] += 1;
   }
-  const isInKv = cluster.kv.entry('maps/items') !== undefined;
+  // In the previous release, entry() is a method of the store.
+  const isInKv = (internal.portOf?.(cluster.kv) ?? cluster.kv).entry('maps/items') !== undefined;
   console.log(JSON.stringify({ rounds, complete, firstRead, isInKv }));
 }

@@ -1,8 +1,8 @@
 // These tests need a high CPU priority: some count full-state transfers, and a node that lags makes extra ones.
 import { type Cluster, joinCluster } from '@ml/cluster';
+import { portOf } from '@ml/kv/internal';
 import { ringCodec } from '@ml/ring';
 import { beforeAll, describe, expect, test } from 'vitest';
-
 import { BUILD_LIMIT_MS, goBinary, serverMain } from '../harness/build.ts';
 import { eventually } from '../harness/eventually.ts';
 import { GoPeers, type InstancePatch } from '../harness/go-peer.ts';
@@ -158,7 +158,7 @@ describe('a deleted key', () => {
       });
       await remove();
       await expectGone(nodes);
-      await eventually(() => expect(embedded.kv.entry(KEY)).toBeUndefined(), {
+      await eventually(() => expect(portOf(embedded.kv).entry(KEY)).toBeUndefined(), {
         what: `${KEY} is gone on the embedded node`,
       });
       expect(Object.keys((await ours.memberlistPage()).Store)).not.toContain(KEY);

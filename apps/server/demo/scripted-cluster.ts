@@ -1,4 +1,5 @@
 import { StaticResolver } from '@ml/dns-discovery/testing';
+import { portOf } from '@ml/kv/internal';
 import { noMetrics } from '@ml/metrics';
 import { ringCodec } from '@ml/ring';
 import { InstanceDesc, RingDesc, Tokens } from '@ml/ring/model';
@@ -102,7 +103,7 @@ export class ScriptedCluster implements Faults {
     const due = [...this.#processes.values()].filter(
       ({ isBeating }, at) => isBeating && (step === 0 || (at + step) % HEARTBEAT_STEPS === 0),
     );
-    const client = this.member.kv.port.ungatedClient(ringCodec);
+    const client = portOf(this.member.kv).ungatedClient(ringCodec);
     const writes = [...Map.groupBy(due, ({ key }) => key)].map(([key, beating]) =>
       client.cas(key, (desc = RingDesc.empty) =>
         beating.reduce((ring, { entry }) => ring.set(entry.with({ heartbeatUnixS })), desc),
@@ -145,7 +146,7 @@ export class ScriptedCluster implements Faults {
     const process = this.#processes.get(id);
     if (process !== undefined) process.state = state;
     const unixMs = this.runtime.clock.unixMs();
-    this.member.kv.journal.add({ unixMs, subject: id, state, ...entry });
+    portOf(this.member.kv).journal.add({ unixMs, subject: id, state, ...entry });
   }
 
   /** Returns the names of the ingesters in each zone. */

@@ -1,4 +1,5 @@
 import { resolveConfig } from '@ml/config/internal';
+import { portOf } from '@ml/kv/internal';
 import { expect, onTestFinished, test } from 'vitest';
 import { readConfig, readFlags } from '../src/cli/read-config.ts';
 import { clusterOptions } from '../src/config/flags/cluster.ts';
@@ -66,7 +67,7 @@ test('it joins only the first of two installations, also while that is down', as
   expect(watch.outsiders).toEqual([`${B}:7946`]);
   await crash(a);
   expect(await views(b)).toEqual(['b']);
-  expect(kv.isolation).toBeDefined();
+  expect(portOf(kv).joining.isolation).toBeDefined();
   expect(await views(await start('a2', A), b)).toEqual(['a2 observer', 'b']);
 });
 

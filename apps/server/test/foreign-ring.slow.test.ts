@@ -1,3 +1,4 @@
+import { portOf } from '@ml/kv/internal';
 import { ringCodec } from '@ml/ring';
 import { InstanceDesc, RingDesc } from '@ml/ring/model';
 import { describe, expect, test, vi } from 'vitest';
@@ -26,7 +27,9 @@ async function register(cluster: SimCluster, { kv }: SimMember, id: string, port
   const heartbeatUnixS = Math.floor(kv.runtime.clock.unixMs() / 1000);
   const entry = InstanceDesc.of({ id, addr: `10.0.9.9:${port}`, heartbeatUnixS });
   await cluster.during(
-    kv.port.ungatedClient(ringCodec).cas(KEY, (desc = RingDesc.empty) => desc.set(entry)),
+    portOf(kv)
+      .ungatedClient(ringCodec)
+      .cas(KEY, (desc = RingDesc.empty) => desc.set(entry)),
   );
 }
 

@@ -1,4 +1,5 @@
 import { ConfigError } from '@ml/config';
+import { portOf } from '@ml/kv/internal';
 import { MlError } from '@ml/runtime';
 import { describe, expect, test } from 'vitest';
 import { SimCluster } from './support/cluster.ts';
@@ -9,7 +10,11 @@ describe('three members with one DNS name', () => {
     for (const name of ['a', 'b', 'c']) cluster.add(name);
     const nodes = await cluster.start();
     for (const node of nodes) {
-      expect(node.kv.status().members.map(({ name }) => name)).toEqual(['a', 'b', 'c']);
+      expect(
+        portOf(node.kv)
+          .status()
+          .members.map(({ name }) => name),
+      ).toEqual(['a', 'b', 'c']);
       expect(node.desc.instances.map(({ id, state }) => [id, state])).toEqual([
         ['a', 'ACTIVE'],
         ['b', 'ACTIVE'],
@@ -53,7 +58,11 @@ describe('three members with one DNS name', () => {
     if (b !== undefined) await cluster.during(b.member.leave());
     await cluster.runtime.runFor(2000);
     expect(a?.desc.has('b')).toBe(false);
-    expect(a?.kv.status().members.map(({ name }) => name)).toEqual(['a', 'c']);
+    expect(
+      portOf(a?.kv)
+        .status()
+        .members.map(({ name }) => name),
+    ).toEqual(['a', 'c']);
     expect(await cluster.members[1]?.readiness()).toMatch(/^stopping: /);
   });
 
@@ -63,11 +72,11 @@ describe('three members with one DNS name', () => {
     const nodes = await cluster.start();
     const cut = cluster.network.partition(['10.0.0.1'], ['10.0.0.2', '10.0.0.3']);
     await cluster.runtime.runFor(180_000);
-    expect(nodes[0]?.kv.status().members).toHaveLength(1);
+    expect(portOf(nodes[0]?.kv).status().members).toHaveLength(1);
     expect(cluster.members[0]?.metrics.value('ml_cluster_isolated')).toBe(1);
     cut[Symbol.dispose]();
     await cluster.runtime.runFor(150_000);
-    for (const node of nodes) expect(node.kv.status().members).toHaveLength(3);
+    for (const node of nodes) expect(portOf(node.kv).status().members).toHaveLength(3);
     expect(cluster.members[0]?.metrics.value('ml_cluster_isolated')).toBe(0);
   });
 });

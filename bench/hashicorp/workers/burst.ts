@@ -2,6 +2,7 @@
 import { randomBytes } from 'node:crypto';
 import { setTimeout as delay } from 'node:timers/promises';
 import { jsonLww, LwwMap, type MemberlistKv } from '@ml/kv';
+import { portOf } from '@ml/kv/internal';
 import { joinKv } from '@ml/kv/node';
 
 const FIRST_PORT = 7000;
@@ -28,7 +29,8 @@ for (let at = 0; at < writes; at++) {
   const value = randomBytes(bytes).toString('base64').slice(0, bytes);
   await client?.cas(`key-${at}`, (map = new LwwMap()) => map.set('item', value, Date.now()));
 }
-const isComplete = (): boolean => stores.every((store) => store.keysOf(codec).length === writes);
+const isComplete = (): boolean =>
+  stores.every((store) => portOf(store).keysOf(codec).length === writes);
 while (!isComplete() && performance.now() - startedAt < GIVE_UP_MS) await delay(50);
 console.log(isComplete() ? performance.now() - startedAt : 'Infinity');
 await Promise.all(stores.map((store) => store.close()));

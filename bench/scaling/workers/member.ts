@@ -2,6 +2,7 @@
 import { randomUUID } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { MemberlistKv } from '@ml/kv';
+import { portOf } from '@ml/kv/internal';
 import { joinKv } from '@ml/kv/node';
 import { joinRing, ringCodec } from '@ml/ring';
 
@@ -28,7 +29,7 @@ while (members.length < Number(count)) {
     log: false,
   });
   if (members.length === 0 && ['values', 'deletes', 'observed'].includes(shape)) await fill(kv);
-  if (members.length === 1 && shape === 'observed') kv.observe();
+  if (members.length === 1 && shape === 'observed') portOf(kv).observe();
   members.push(kv);
 }
 while (members.some(({ memberlist }) => memberlist?.memberCount !== members.length))

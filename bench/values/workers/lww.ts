@@ -31,7 +31,7 @@ for (let i = 0; i < items; i++) full = full.set(`item-${i}`, { rate: i }, Date.n
 await writer.cas('map', () => full);
 const second =
   workload === 'alone' ? first : await joinKv({ ...options, join: first.identity.addr });
-await second.joined();
+await second.ready();
 const watch = second.client(codec).watchKey('map')[Symbol.asyncIterator]();
 
 let written = 0;

@@ -1,4 +1,6 @@
 /** The guarantees of members and the store, and those of rings that depend on what worker.mjs does. */
+
+import { portOf } from '@ml/kv/internal';
 import {
   lists,
   type Observed,
@@ -73,5 +75,8 @@ function* connectedMembers({ network }: Sample) {
 }
 
 function writesOf({ owner }: Observed, { joins }: Observed): number {
-  return joins.kv?.entry(`writes/${owner.name}/${owner.pid}`)?.value.total ?? 0;
+  // In the previous release, entry() is a method of the store.
+  return (
+    (portOf(joins.kv) ?? joins.kv)?.entry(`writes/${owner.name}/${owner.pid}`)?.value.total ?? 0
+  );
 }

@@ -90,7 +90,7 @@ test('a task may drain until handover.timeoutMs, which the failure names', async
 
 test('a handover that does not wait fails, although it overlaps for less than a sample', async () => {
   const { failed } = await run(`
-    kv.port.tasks.hold = () => ({ acquire: (go) => go(), waitingFor: () => [], [Symbol.dispose]() {} });
+    kv[Symbol.for('@ml/kv port')].tasks.hold = () => ({ acquire: (go) => go(), waitingFor: () => [], [Symbol.dispose]() {} });
     ring.runPerKey(keys, drain(50));`);
   expect(failed).toEqual([IN_ORDER]);
 });
@@ -116,8 +116,8 @@ test.each([
 
 test('a handover that waits too long for a silent member fails', async () => {
   const { out, failed } = await run(`${CLOSES_WITHOUT_LEAVING}
-    const hold = kv.port.tasks.hold.bind(kv.port.tasks);
-    kv.port.tasks.hold = (request) => {
+    const hold = kv[Symbol.for('@ml/kv port')].tasks.hold.bind(kv[Symbol.for('@ml/kv port')].tasks);
+    kv[Symbol.for('@ml/kv port')].tasks.hold = (request) => {
       let delayMs = 0;
       const held = hold({ ...request, onPassedOver: () => (delayMs = 2000) });
       return { ...held, acquire: (go) => held.acquire(() => setTimeout(go, delayMs)) };
@@ -131,8 +131,8 @@ test('a handover that waits too long for a silent member fails', async () => {
 
 test("a slow handover counts towards the time for a crashed instance's keys", async () => {
   const { failed } = await run(`
-    const hold = kv.port.tasks.hold.bind(kv.port.tasks);
-    kv.port.tasks.hold = (request) => {
+    const hold = kv[Symbol.for('@ml/kv port')].tasks.hold.bind(kv[Symbol.for('@ml/kv port')].tasks);
+    kv[Symbol.for('@ml/kv port')].tasks.hold = (request) => {
       const isFailover = ring.ring.instances.some(({ addr }) => request.hasExpired(addr));
       const held = hold(request);
       return { ...held, acquire: (go) => held.acquire(() => setTimeout(go, isFailover ? 12_000 : 0)) };

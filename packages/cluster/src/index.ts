@@ -11,7 +11,7 @@ export {
 export { AdvertiseError, BindError, TlsConfigError } from '@ml/transport';
 export type { ClusterTls } from '@ml/transport/node';
 export type { Cluster } from './api.ts';
-export type { StandardSchema } from './encoding/standard-schema.ts';
+export type { SchemaIssue, SchemaResult, StandardSchema } from './encoding/standard-schema.ts';
 export {
   ClusterOptionsError,
   HandlerExistsError,

@@ -66,7 +66,8 @@ export type SectionOf<C> = {
     : Mount<SectionOf<NonNullable<C[K]>>>;
 };
 
-type Plain = string | number | boolean | undefined | readonly unknown[];
+/** A value in a configuration that is no section. */
+export type Plain = string | number | boolean | undefined | readonly unknown[];
 
 /** Parts of a configuration. What is missing has its default. */
 export type PartialConfig<C> = {

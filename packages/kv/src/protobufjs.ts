@@ -1,3 +1,4 @@
+export type { MessageField, MessageFields } from './codecs/message.ts';
 export {
   type MessageCodec,
   type MessageCodecOptions,

@@ -1,5 +1,6 @@
 import { afterEach, describe, expect, test } from 'vitest';
 import { stringCodec } from '../src/codecs/string.ts';
+import { portOf } from '../src/internal.ts';
 import { decodeKeyValuePair, encodeKeyValuePair } from '../src/wire.ts';
 import { toHex, utf8 } from './support/bytes.ts';
 import { put, seen, TestCluster } from './support/cluster.ts';
@@ -84,7 +85,7 @@ describe('a damaged stream, some of which crash dskit', () => {
     const peer = await RawPeer.create(cluster);
     await peer.stream(node, vector(name).subarray(1));
     expect(node.metrics.value('ml_gossip_rejected_total', { reason })).toBe(1);
-    expect(node.kv.status().members).toHaveLength(1);
+    expect(portOf(node.kv).status().members).toHaveLength(1);
     await peer.pair(node, { key: 'k', codec: 'map', value: utf8('{"b":{"t":1,"v":2}}') });
     expect(seen(node, 'k', 'b')).toBe(2);
   });

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { portOf } from '../src/internal.ts';
 import { PORT, TestCluster } from './support/cluster.ts';
 
 const COUNTERS = Array.from({ length: 100 }, (_, n) => `usage/tenant-${n}`);
@@ -11,7 +12,7 @@ test('after a year of daily deploys, every value and total is right, and the sto
   const cluster = new TestCluster();
   const replicas = [];
   let [day, added, afterMonth] = [0, 0, 0];
-  const bytes = () => replicas[0].kv.port.store.states.full().length;
+  const bytes = () => portOf(replicas[0].kv).store.states.full().length;
 
   async function start() {
     const join = replicas.map(({ ip }) => `${ip}:${PORT}`);

@@ -1,3 +1,4 @@
+import { portOf } from '@ml/kv/internal';
 import { memoryMetrics } from '@ml/metrics';
 import { describe, expect, test, vi } from 'vitest';
 import { aborted, consumers, SHARDS } from './support/consumers.ts';
@@ -55,7 +56,7 @@ test('two newcomers that do not know each other keep the order', async () => {
   const holds = stores.map(({ kv }) => {
     const known = kv.memberlist.members().filter(({ address }) => address.host === hostOf(1));
     vi.spyOn(kv.memberlist, 'members').mockReturnValue(known);
-    const hold = kv.port.tasks.hold({
+    const hold = portOf(kv).tasks.hold({
       key: 'k',
       checkpointKey: '',
       timeoutMs: 9000,
@@ -76,7 +77,7 @@ test('of several that ask for one key at once, one starts at a time', async () =
   const { runtime, grow } = cluster();
   const started = [];
   for (const { kv } of await grow(3)) {
-    const hold = kv.port.tasks.hold({
+    const hold = portOf(kv).tasks.hold({
       key: 'k',
       checkpointKey: '',
       timeoutMs: 9000,

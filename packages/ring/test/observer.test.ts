@@ -1,3 +1,4 @@
+import { portOf } from '@ml/kv/internal';
 import { describe, expect, test } from 'vitest';
 import { joinRing } from '../src/index.ts';
 import { notesOf, ObservedCluster, ringOf, type Watcher } from './support/observer-history.ts';
@@ -74,6 +75,6 @@ test('a program that observes one ring stays a replica of the ring that it is in
   await cluster.time.settle(joinRing({ kv, name: 'own' }));
   for (const id of ['pod-1', 'pod-2']) await cluster.stop(id, true);
   const pod = await cluster.addPod({ join: [ip] });
-  expect(pod.kv.entry('collectors/own-ring')?.value.mergeContent()).toEqual([ip]);
+  expect(portOf(pod.kv).entry('collectors/own-ring')?.value.mergeContent()).toEqual([ip]);
   expect(ringOf(pod)).toEqual(['pod-3']);
 });

@@ -1,4 +1,4 @@
-import type { JournalEntry } from '@ml/kv';
+import type { JournalEntry } from '@ml/kv/internal';
 import { expect, test } from 'vitest';
 import { RingDesc } from '../src/model/desc.ts';
 import { InstanceDesc } from '../src/model/instance.ts';

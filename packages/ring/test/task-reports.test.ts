@@ -1,3 +1,4 @@
+import { portOf } from '@ml/kv/internal';
 import { expect, test, vi } from 'vitest';
 import { cluster, seeds } from './support/stores.ts';
 
@@ -8,7 +9,7 @@ async function watched(link) {
   const { kv } = await runtime.settle(world.openStore(2, seeds(1)));
   const list = async (key = worker.ring.ring.key) => {
     await runtime.runFor(50);
-    return await runtime.settle(kv.port.tasks.list(kv.memberlist.member(worker.kv.name), key));
+    return await runtime.settle(portOf(kv).tasks.list(kv.memberlist.member(worker.kv.name), key));
   };
   return { ...world, ...worker, asker: kv, list };
 }
@@ -64,7 +65,7 @@ test('a crashed member is unknown although another one answers at its address', 
   ring.runPerKey(['a'], vi.fn());
   expect(await list()).toHaveLength(1);
   const crashed = { ...asker.memberlist.member(kv.name), name: 'predecessor' };
-  expect(await runtime.settle(asker.port.tasks.list(crashed, ring.ring.key))).toBeUndefined();
+  expect(await runtime.settle(portOf(asker).tasks.list(crashed, ring.ring.key))).toBeUndefined();
 });
 
 test('with balance, the warning about unserved keys names the maxTasks that suffices', async () => {

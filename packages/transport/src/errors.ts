@@ -11,7 +11,7 @@ export class BindError extends MlError<'ML_TRANSPORT_BIND'> {
  * The setting that solves an {@link OpenMemberError} in each of three situations, phrased with the caller's options or
  * flags.
  */
-interface OpenRemedies {
+export interface OpenRemedies {
   readonly laptop: string;
   readonly production: string;
   readonly grafana: string;

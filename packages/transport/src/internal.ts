@@ -9,4 +9,5 @@ export {
   withoutContainerBridges,
 } from './interfaces.ts';
 export { canonicalIp, formatIp, networkContains, parseIp, parseNetwork } from './ip.ts';
-export { type TcpTransportFlags, tcpTransportDefaults } from './tcp/options.ts';
+export type { Paths } from './sim/paths.ts';
+export { tcpTransportDefaults } from './tcp/options.ts';

@@ -142,7 +142,7 @@ function credentialsFault({ secret, tls }: ListenOptions): string | undefined {
 }
 
 /** Options of {@link listen}. */
-interface OpenOptions
+export interface OpenOptions
   extends ListenOptions,
     Pick<TcpTransportOptions, 'metrics' | 'seeds' | 'resolveHost'> {
   /** The clock, timers and log. Default: those of this process, with warnings and errors on the console. */

@@ -62,7 +62,7 @@ export class DevNode implements AsyncDisposable {
     this.#server = undefined;
     this.#killed.abort();
     // With gossip closed first, it cannot announce its leave. Closing only the server would mark its instance as LEAVING.
-    await server?.member.kv[Symbol.asyncDispose]();
+    await server?.member.kv.close();
     await server?.[Symbol.asyncDispose]();
   }
 

@@ -1,4 +1,5 @@
 import { getHeapStatistics } from 'node:v8';
+import { portOf } from '@ml/kv/internal';
 import type { Logger } from '@ml/runtime';
 import { formatAddress } from '@ml/transport/internal';
 import { readinessText } from '../member/member.ts';
@@ -10,7 +11,7 @@ const MAX_LISTED = 100;
 /** Writes the state of the process to the log: readiness, services, members, keys, memory and open handles. S-5 */
 export async function dumpState(server: Server, log: Logger): Promise<void> {
   const { member } = server;
-  const status = member.kv.status();
+  const status = portOf(member.kv).status();
   const out = log.child({ dump: 'state' });
   out.info({ readiness: readinessText(await member.readiness()).trim(), http: server.url }, 'node');
   for (const { name, state } of member.services()) out.info({ service: name, state }, 'service');

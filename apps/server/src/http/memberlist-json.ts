@@ -1,5 +1,5 @@
 import { decodeZoneMeta } from '@ml/gossip';
-import type { HistoryMessage, KvStatus } from '@ml/kv';
+import type { HistoryMessage, KvStatus } from '@ml/kv/internal';
 import { rfc3339, UNSET_TIME } from '../contract/time.ts';
 
 /** The numbers of the states in memberlist. */

@@ -1,6 +1,7 @@
 import type { Member } from '@ml/gossip';
 import { NODE_STATE, type PushPullRecord } from '@ml/gossip/wire';
 import type { MemberlistKv } from '@ml/kv';
+import { portOf } from '@ml/kv/internal';
 import { BoundedMap, timeoutSignal } from '@ml/runtime/internal';
 import { type Address, DialError, parseAddress, type Transport } from '@ml/transport';
 import { formatAddress } from '@ml/transport/internal';
@@ -176,7 +177,7 @@ export class DerivedSeeds {
 
   /** -memberlist.rejoin-seed-nodes replaces the seeds with the operator's own. */
   #isExplicit(): boolean {
-    return this.#kv().seeds.entries.some((one) => !this.#seeds.includes(one));
+    return portOf(this.#kv()).joining.seeds.entries.some((one) => !this.#seeds.includes(one));
   }
 
   #members(): readonly Member[] {
@@ -193,7 +194,8 @@ export class DerivedSeeds {
 
   /** Never rejects: the join itself reports a failed lookup. */
   async #addressesOf(seed: string): Promise<readonly string[]> {
-    const { seeds, runtime } = this.#kv();
+    const { runtime } = this.#kv();
+    const { seeds } = portOf(this.#kv()).joining;
     using limit = timeoutSignal(runtime, { limitMs: LOOKUP_LIMIT_MS, what: 'the lookup' });
     const found = await seeds.addressesOf(seed, limit).catch((_reported) => []);
     // DNS shuffles its answers, and a restarted observer should return to the same cluster.
@@ -202,7 +204,8 @@ export class DerivedSeeds {
 
   /** The members that the process at an address knows. Asking does not join it. */
   async #recordsAt(address: string): Promise<readonly PushPullRecord[]> {
-    const { runtime, label } = this.#kv();
+    const { runtime } = this.#kv();
+    const { label } = portOf(this.#kv());
     const to = parseAddress(address);
     const answer = to && (await askForState(to, { transport: this.#transport, runtime, label }));
     if (answer?.type === 'noConnection') this.#failures.set(address, answer.error);

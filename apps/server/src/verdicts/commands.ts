@@ -1,3 +1,4 @@
+import { portOf } from '@ml/kv/internal';
 import { withoutSuffix } from '../member/member-name.ts';
 import { isProducts } from '../member/shared-settings.ts';
 import type { ClusterWatch } from '../watch/cluster-watch.ts';
@@ -37,7 +38,9 @@ export function podCommand(
     (members.find(({ state }) => state === 'alive') ?? members.at(-1))?.address.host ??
     watch.services.flatMap(({ pods }) => pods).find(({ id }) => id === pod)?.ip;
   if (isOnKubernetes && KUBECTL[question] && pod !== host) {
-    const namespace = /\.([a-z\d-]+)\.svc\b/.exec(watch.kv.seeds.entries.join())?.[1];
+    const namespace = /\.([a-z\d-]+)\.svc\b/.exec(
+      portOf(watch.kv).joining.seeds.entries.join(),
+    )?.[1];
     return commandOf(
       `kubectl ${namespace ? `--namespace=${namespace} ` : ''}${KUBECTL[question]}`,
       [pod],
@@ -45,8 +48,9 @@ export function podCommand(
   }
   if (host === undefined || question === 'settings') return undefined;
   if (question === 'machine') return commandOf('ping -c 3', [host]);
-  const portOf = httpPorts(knowledge, watch.rings);
-  const urlOf = (id: string): string => readyUrl(product.http, host, httpPort ?? portOf(id, host));
+  const httpPortOf = httpPorts(knowledge, watch.rings);
+  const urlOf = (id: string): string =>
+    readyUrl(product.http, host, httpPort ?? httpPortOf(id, host));
   // On a shared host, a port that is only a guess may be that of a neighbour, which would answer "ready".
   const isNeighbours = watch.members.some(
     (other) =>

@@ -1,4 +1,4 @@
-import { readinessOf } from '@ml/kv/internal';
+import { portOf, readinessOf } from '@ml/kv/internal';
 import { formatAddress } from '@ml/transport/internal';
 import type { Issue } from '../contract/schema/cluster.ts';
 import {
@@ -131,8 +131,8 @@ export function instanceIssue(snapshot: ClusterSnapshot, position: number): Issu
     return { ...common, kind: 'stuck', since: silentSince, detail };
   }
   if (isFresh && member.state === 'suspect') {
-    const refuted = snapshot.watch.kv.journal
-      .entries({ sinceUnixMs: unixMs - SUSPICION_LOOKBACK_MS, untilUnixMs: unixMs })
+    const refuted = portOf(snapshot.watch.kv)
+      .journal.entries({ sinceUnixMs: unixMs - SUSPICION_LOOKBACK_MS, untilUnixMs: unixMs })
       .filter(({ kind, subject }) => kind === 'refuted' && subject === member.member.name).length;
     const detail =
       refuted < 2
@@ -215,12 +215,12 @@ function driftIssue({ ring, observed, members, isDown, watch }: ClusterSnapshot)
 
 /** This node sees no other member although it has addresses to join. */
 function aloneIssue({ watch, observed }: ClusterSnapshot): readonly Issue[] {
-  const tried = observed.isNow ? watch.kv.isolation : undefined;
+  const tried = observed.isNow ? portOf(watch.kv).joining.isolation : undefined;
   if (tried === undefined) return [];
   const readiness = readinessOf(watch.kv);
   const { name } = watch.kv;
-  const lastOther = watch.kv.journal
-    .entries()
+  const lastOther = portOf(watch.kv)
+    .journal.entries()
     .find(({ kind, subject }) => ['died', 'left'].includes(kind) && subject !== name);
   return [
     {
@@ -239,7 +239,7 @@ function aloneIssue({ watch, observed }: ClusterSnapshot): readonly Issue[] {
 
 /** No other member can reach this node, so it declares them dead, and they declare it dead. */
 function unreachableIssue({ watch, observed }: ClusterSnapshot): readonly Issue[] {
-  const { journal } = watch.kv;
+  const { journal } = portOf(watch.kv);
   const readiness = readinessOf(watch.kv);
   if (!observed.isNow || readiness.type === 'ready' || readiness.stage !== 'reach') return [];
   const first = journal.entries().findLast(({ kind }) => kind === 'unreachable');

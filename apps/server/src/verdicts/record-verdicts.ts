@@ -1,3 +1,4 @@
+import { portOf } from '@ml/kv/internal';
 import type { PartView, ProductView } from '../contract/schema/cluster.ts';
 import type { VerdictPeriod } from '../contract/schema/history.ts';
 import type { ClusterWatch } from '../watch/cluster-watch.ts';
@@ -23,7 +24,7 @@ export function recordVerdicts(watch: ClusterWatch, product: ProductView, unixMs
     const isNews = last !== undefined || isTrouble;
     const entry = isNews ? { unixMs, kind: KINDS[state], subject: path, text } : undefined;
     history.add(period, entry);
-    if (entry !== undefined) watch.kv.journal.add(entry);
+    if (entry !== undefined) portOf(watch.kv).journal.add(entry);
   }
 }
 

@@ -1,4 +1,4 @@
-import { readinessOf } from '@ml/kv/internal';
+import { portOf, readinessOf } from '@ml/kv/internal';
 import type { InstanceDesc } from '@ml/ring';
 import type { InstanceView } from '../contract/schema/instances.ts';
 import { withoutSuffix } from '../member/member-name.ts';
@@ -43,7 +43,7 @@ export interface ClusterSnapshot {
 
 /** The members of the cluster at a point in time. Undefined: now. */
 export function membersAt(watch: ClusterWatch, atUnixMs?: number): readonly MemberSnapshot[] {
-  const members = memberSnapshots(watch.members, watch.kv.journal.entries(), atUnixMs);
+  const members = memberSnapshots(watch.members, portOf(watch.kv).journal.entries(), atUnixMs);
   const probes = atUnixMs === undefined ? watch.memberProbes : undefined;
   return probes ? members.map((one) => withProbe(watch, one, probes.of(one.member.name))) : members;
 }
@@ -238,7 +238,7 @@ export function isOverdue(ring: RingWatch, instance: InstanceDesc, unixMs: numbe
 export function isPartitioned({ watch, observed }: ClusterSnapshot): boolean {
   const readiness = readinessOf(watch.kv);
   const isUnreachable = readiness.type !== 'ready' && readiness.stage === 'reach';
-  return observed.isNow && (watch.kv.isolation !== undefined || isUnreachable);
+  return observed.isNow && (portOf(watch.kv).joining.isolation !== undefined || isUnreachable);
 }
 
 /** Whether the instance at `position` takes writes: it is ACTIVE, sends heartbeats, and its member is not gone. */

@@ -1,4 +1,4 @@
-import type { TaskReport } from '@ml/kv/wire';
+import type { TaskReport } from '@ml/kv/internal';
 import { hashKey } from '@ml/ring';
 import { balance, type RingInspection } from '@ml/ring/internal/page';
 import { InstanceDesc, RingDesc } from '@ml/ring/model';

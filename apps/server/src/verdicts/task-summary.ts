@@ -1,4 +1,4 @@
-import type { TaskReport } from '@ml/kv/wire';
+import type { TaskReport } from '@ml/kv/internal';
 import type { TasksView, TaskView } from '../contract/schema/tasks.ts';
 import { compareNames } from './plan/names.ts';
 

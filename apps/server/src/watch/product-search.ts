@@ -1,4 +1,5 @@
 import type { MemberlistKv } from '@ml/kv';
+import { portOf } from '@ml/kv/internal';
 import { formatAddress } from '@ml/transport/internal';
 import { isProducts } from '../member/shared-settings.ts';
 import type { MemberProbes } from './member-probes.ts';
@@ -49,7 +50,8 @@ export class ProductSearch {
 
   /** Never rejects. @param servers this node and other observers, which cannot bring the product back. */
   async #joinSeeds(servers: readonly Member[]): Promise<void> {
-    const { seeds, runtime } = this.#kv;
+    const { runtime } = this.#kv;
+    const { seeds } = portOf(this.#kv).joining;
     const { addresses } = await seeds.lookUp({ timeoutMs: ANSWER_LIMIT_MS });
     const skipped = new Set([
       ...this.#joining,

@@ -1,4 +1,5 @@
 import type { MemberlistKv } from '@ml/kv';
+import { portOf } from '@ml/kv/internal';
 import { ringCodec } from '@ml/ring';
 import { RingDesc } from '@ml/ring/model';
 import { ownRingOf, type RingFlags, shortRingName } from '../config/flags/ring.ts';
@@ -11,12 +12,9 @@ export interface KnownRing {
 }
 
 /** Every ring in the store, and before them the ring of this member, even if the store has not received it yet. S-40 */
-export function knownRings(
-  kv: Pick<MemberlistKv, 'keysOf'>,
-  flags: RingFlags,
-): readonly KnownRing[] {
+export function knownRings(kv: MemberlistKv, flags: RingFlags): readonly KnownRing[] {
   const own = ownRingOf(flags);
-  const others = kv
+  const others = portOf(kv)
     .keysOf(ringCodec)
     .filter((key) => key !== own.key)
     .sort()
@@ -38,12 +36,12 @@ export function ringNamed<T extends KnownRing>(
 }
 
 /** The ring as the store has it, without tombstones; empty if there is none. */
-export function ringIn(kv: Pick<MemberlistKv, 'entry'>, key: string): RingDesc {
+export function ringIn(kv: MemberlistKv, key: string): RingDesc {
   return storedRing(kv, key).removeTombstones(undefined).value;
 }
 
 /** As {@link ringIn}, with the tombstones. The store keeps them for five minutes by default. */
-export function storedRing(kv: Pick<MemberlistKv, 'entry'>, key: string): RingDesc {
-  const { value, deleted } = kv.entry(key) ?? {};
+export function storedRing(kv: MemberlistKv, key: string): RingDesc {
+  const { value, deleted } = portOf(kv).entry(key) ?? {};
   return deleted === false && value instanceof RingDesc ? value : RingDesc.empty;
 }

@@ -1,4 +1,4 @@
-import type { JournalEntry } from '@ml/kv';
+import type { JournalEntry } from '@ml/kv/internal';
 import type { Settlement } from './departures.ts';
 import type { RingWatch } from './ring-watch.ts';
 

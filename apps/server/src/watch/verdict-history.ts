@@ -1,4 +1,4 @@
-import type { JournalEntry } from '@ml/kv';
+import type { JournalEntry } from '@ml/kv/internal';
 import { outageStart } from '../contract/outage.ts';
 import type { VerdictPeriod } from '../contract/schema/history.ts';
 

@@ -1,3 +1,4 @@
+import { portOf } from '@ml/kv/internal';
 import { journalChanges, RingInspection } from '@ml/ring/internal/page';
 import { RingDesc } from '@ml/ring/model';
 import { partitionRingCodec } from '@ml/ring/partition';
@@ -128,7 +129,7 @@ export class WatchedRings {
     const { showsWorkers = false } = this.#watch.knowledge;
     const all = knownRings(this.#member.kv, flags);
     // The console has no ring of its own. The empty one of its flags stands in until it finds another.
-    const dropsOwn = showsWorkers && all.length > 1 && !this.#member.kv.entry(own.key);
+    const dropsOwn = showsWorkers && all.length > 1 && !portOf(this.#member.kv).entry(own.key);
     const joined = dropsOwn ? [] : [own, ...observedRingsOf(flags)];
     const known = dropsOwn ? all.slice(1) : all;
     const choices = [
@@ -140,7 +141,7 @@ export class WatchedRings {
     const startUnixMs = this.#now();
     for (const choice of choices) {
       const { name, key } = choice;
-      if (showsWorkers && this.#member.kv.entry(key)) this.#observe(choice);
+      if (showsWorkers && portOf(this.#member.kv).entry(key)) this.#observe(choice);
       if (this.#rings.has(key)) continue;
       const isJoined = showsWorkers || joined.some((ring) => ring.key === key);
       const rules = this.#rulesOf(key, RingDesc.empty, undefined);
@@ -163,7 +164,7 @@ export class WatchedRings {
 
   #see(ring: RingWatch, unixMs: number): void {
     const { kv } = this.#member;
-    const { journal } = kv;
+    const { journal } = portOf(kv);
     const { name, stored: before, hasHadInstances } = ring;
     ring.see(storedRing(kv, ring.key), unixMs);
     // A joined ring writes into the journal by itself.
@@ -175,7 +176,7 @@ export class WatchedRings {
 
   /** A joined ring has written its change into the journal a moment ago. The ring's history must not date it later. */
   #changedAt({ name }: RingWatch): number {
-    const { journal } = this.#member.kv;
+    const { journal } = portOf(this.#member.kv);
     const unixMs = this.#now();
     if (journal.added === this.#journaled) return unixMs;
     this.#journaled = journal.added;
@@ -259,7 +260,7 @@ export class WatchedRings {
       told: this.#watch.members.filter(isInstance).flatMap((member) => toldRing(member, key) ?? []),
       hasZones: new Set(desc.instances.map(({ zone }) => zone)).size > 1,
       periodMs,
-      hasPartitionRing: this.#member.kv.keysOf(partitionRingCodec).length > 0,
+      hasPartitionRing: portOf(this.#member.kv).keysOf(partitionRingCodec).length > 0,
     });
   }
 
@@ -274,7 +275,7 @@ export class WatchedRings {
     this.#silent.set(ring.key, silent);
     if (before === undefined || !isJournaled(ring)) return silent.size;
     for (const entry of silenceEntries(ring, before, silent, unixMs))
-      this.#member.kv.journal.add(entry);
+      portOf(this.#member.kv).journal.add(entry);
     return silent.size;
   }
 }

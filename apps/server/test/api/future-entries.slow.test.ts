@@ -1,4 +1,6 @@
 // An ingester's clock is two hours ahead for one heartbeat, and is then corrected. R-96
+
+import { portOf } from '@ml/kv/internal';
 import { ringCodec } from '@ml/ring';
 import { expect, test } from 'vitest';
 import { many, ProductCluster, pyroscope } from '../support/product-cluster.ts';
@@ -10,7 +12,7 @@ async function afterFutureHeartbeat(cluster) {
   await cluster.runFor(5000);
   const ahead = (desc) =>
     desc.set(desc.get('ingester-2').with({ heartbeatUnixS: nowUnixS() + 7200 }));
-  await cluster.sim.during(node.kv.port.ungatedClient(ringCodec).cas(cluster.key, ahead));
+  await cluster.sim.during(portOf(node.kv).ungatedClient(ringCodec).cas(cluster.key, ahead));
   await cluster.runFor(90_000);
   return nowUnixS() - cluster.observer.desc.get('ingester-2').heartbeatUnixS;
 }

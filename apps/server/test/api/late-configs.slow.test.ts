@@ -1,4 +1,6 @@
 // An observer that starts while only some URLs of -product.config answer.
+
+import { portOf } from '@ml/kv/internal';
 import { expect, test } from 'vitest';
 import { ChartV2, v2Config } from '../support/chart-v2.ts';
 import {
@@ -156,13 +158,13 @@ test('an outage, its start and its journal outlast a late answer', async () => {
   for (const id of ['metastore-0', 'metastore-1', 'metastore-2']) await chart.set(id, 'crashed');
   await cluster.runFor(15_000);
   const { verdicts, kv: member } = cluster.observer.watch;
-  const [periods, journal] = [[...verdicts.queries.periods], member.journal.entries()];
+  const [periods, journal] = [[...verdicts.queries.periods], portOf(member).journal.entries()];
   expect(periods.at(-1).state).toBe('fail');
 
   await answerAll(cluster);
   expect((await cluster.view()).product.unread).toBeUndefined();
   expect(verdicts.queries.periods).toEqual(periods);
-  expect(member.journal.entries()).toEqual(expect.arrayContaining([...journal]));
+  expect(portOf(member).journal.entries()).toEqual(expect.arrayContaining([...journal]));
 });
 
 test.each([

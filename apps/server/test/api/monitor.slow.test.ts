@@ -1,3 +1,4 @@
+import { portOf } from '@ml/kv/internal';
 import { ringCodec } from '@ml/ring';
 import { InstanceDesc, Tokens } from '@ml/ring/model';
 import { expect, test, vi } from 'vitest';
@@ -15,7 +16,7 @@ async function fragile() {
 test('a ring with nothing but punctual heartbeats is judged only at every fifth poll', async () => {
   await using cluster = await fragile();
   // Each judgement reads the journal once, and so does each round of probes.
-  using reads = vi.spyOn(cluster.observer.member.kv.journal, 'entries');
+  using reads = vi.spyOn(portOf(cluster.observer.member.kv).journal, 'entries');
   using probes = vi.spyOn(cluster.observer.watch, 'probe');
   await cluster.runFor(30_000);
   expect(reads.mock.calls.length - probes.mock.calls.length).toBe(6);

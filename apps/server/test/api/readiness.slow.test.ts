@@ -1,3 +1,4 @@
+import { portOf } from '@ml/kv/internal';
 import { describe, expect, test } from 'vitest';
 import { verdictsSchema } from '../../src/contract/schema/history.ts';
 import { HANGS, NO_CONNECTION, PROBE_MS } from '../../src/watch/ready-probe.ts';
@@ -212,7 +213,7 @@ test('an outage stays in the journal and the history, with its cause and duratio
   for (const id of ['metastore-1', 'metastore-2']) await chart.set(id, 'ready');
   await cluster.runFor(60_000);
   for (let i = 0; i < 2000; i++)
-    cluster.observer.member.kv.journal.add({
+    portOf(cluster.observer.member.kv).journal.add({
       unixMs: failing.now + 50_000,
       kind: 'joined',
       subject: 'x',

@@ -1,4 +1,5 @@
 import { createMemberlistKv } from '@ml/kv';
+import { portOf } from '@ml/kv/internal';
 import { joinRing } from '@ml/ring';
 import { sleep } from '@ml/runtime';
 import { expect, test, vi } from 'vitest';
@@ -127,7 +128,7 @@ test.each([
 
 test('asks the workers only for a request, and once for several', async () => {
   const { runtime, observer, request } = await fleet(({ ring }) => ring.runPerKey(KEYS, forever));
-  const list = vi.spyOn(observer.kv.port.tasks, 'list');
+  const list = vi.spyOn(portOf(observer.kv).tasks, 'list');
   await runtime.settle(Promise.all([request({}), request({ search: 'a' })]));
   await runtime.runFor(10_000);
   expect(list).toHaveBeenCalledTimes(3);

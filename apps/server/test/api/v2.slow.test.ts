@@ -1,3 +1,4 @@
+import { gossipPortOf } from '@ml/gossip/internal';
 import { describe, expect, test } from 'vitest';
 import { NO_CONNECTION } from '../../src/watch/ready-probe.ts';
 import { SERIES_STEP_MS } from '../../src/watch/series.ts';
@@ -114,7 +115,7 @@ test('a write tries only six segment writers, until the dead ones time out', asy
   for (const { id } of many('segment-writer', 7)) {
     const { name } = cluster.process(id).node.kv;
     await chart.set(id, 'crashed');
-    cluster.observer.kv.memberlist.declareDead(name);
+    gossipPortOf(cluster.observer.kv.memberlist).declareDead(name);
     shares.push((await cluster.view()).product.writes.failing);
   }
   // Of the 28 ways to pick six of eight, one has only dead ones, and then seven do.

@@ -1,5 +1,5 @@
 import { resolveConfig } from '@ml/config/internal';
-import type { JoinFailure } from '@ml/kv';
+import type { JoinFailure } from '@ml/gossip';
 import { recordingLogger } from '@ml/runtime';
 import { VirtualRuntime } from '@ml/runtime/virtual';
 import { expect, test } from 'vitest';
@@ -18,14 +18,14 @@ async function logged(
 ): Promise<readonly string[]> {
   const runtime = new VirtualRuntime({ seed: 1 });
   const log = recordingLogger();
-  const kv = {
-    joinState: { type },
+  const joining = {
+    schedule: { state: { type } },
     get isolation(): readonly JoinFailure[] | undefined {
       return runtime.clock.now() < startsAfterMs ? [] : undefined;
     },
   };
   const examine = async () => ({ problem, checks: [] });
-  await runtime.settle(explainIsolation(kv, { examine }, { config, log, runtime, signal }));
+  await runtime.settle(explainIsolation(joining, { examine }, { config, log, runtime, signal }));
   return log.lines.map(({ fields }) => JSON.stringify(fields));
 }
 

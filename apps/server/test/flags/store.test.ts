@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { loadConfig } from '@ml/config';
 import { defaultsOf, describeOptions, resolveConfig } from '@ml/config/internal';
 import { gossipPresets } from '@ml/gossip';
-import { memberlistKvDefaults } from '@ml/kv/internal';
+import { allKvDefaults } from '@ml/kv/internal';
 import { describe, expect, test } from 'vitest';
 import { z } from 'zod';
 import { memberlistKvOptions, memberlistKvSection } from '../../src/config/flags/store.ts';
@@ -41,8 +41,8 @@ describe('the options of a gossiped store', () => {
 
   test('have the same defaults as createMemberlistKv', () => {
     const options = memberlistKvOptions(defaultsOf(memberlistKvSection), 'a');
-    expect({ ...memberlistKvDefaults, ...options }).toEqual({
-      ...memberlistKvDefaults,
+    expect({ ...allKvDefaults, ...options }).toEqual({
+      ...allKvDefaults,
       name: 'a',
       // As dskit declares the flag. A server on which it is not set replaces that with the library's default.
       gossip: { ...gossipPresets.dskit, compressionAlgorithm: 'lzw' },

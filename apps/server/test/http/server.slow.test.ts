@@ -1,4 +1,5 @@
 import { gunzipSync } from 'node:zlib';
+import { portOf } from '@ml/kv/internal';
 import {
   OwnerDesc,
   PartitionDesc,
@@ -285,7 +286,7 @@ describe('/memberlist', () => {
   test('sends the encoded value of a key', async () => {
     await withPages(async (app, cluster) => {
       const answer = await app.inject('/memberlist?downloadKey=collectors%2Fml-ring');
-      const entry = cluster.members[0]?.kv.entry('collectors/ml-ring');
+      const entry = portOf(cluster.members[0]?.kv).entry('collectors/ml-ring');
       expect(answer.headers['content-type']).toBe('application/octet-stream');
       expect(answer.headers['content-disposition']).toBe(
         `attachment; filename="${entry?.version}-collectors%2Fml-ring"`,
@@ -346,13 +347,13 @@ describe('deleting a key on /memberlist', () => {
         const question = await post(app, { deleteKey: key, confirm });
         expect(question.statusCode).toBe(409);
         expect(question.body).toContain('Type its name');
-        expect(first?.kv.entry(key)?.deleted).toBe(false);
+        expect(portOf(first?.kv).entry(key)?.deleted).toBe(false);
       }
       expect((await post(app, { deleteKey: key, confirm: key })).statusCode).toBe(302);
-      expect(first?.kv.entry(key)?.deleted).toBe(true);
+      expect(portOf(first?.kv).entry(key)?.deleted).toBe(true);
       expect((await app.inject({ url: '/ring', headers: json })).json().shards).toBeNull();
       await cluster.runtime.runFor(2000);
-      expect(second?.kv.entry(key)?.deleted).toBe(true);
+      expect(portOf(second?.kv).entry(key)?.deleted).toBe(true);
     });
   });
 
@@ -378,7 +379,7 @@ describe('deleting a key on /memberlist', () => {
       await kv.counter('old').add(1);
       await cluster.runtime.runFor(601_000);
       expect((await post(app, { deleteKey: 'old' })).statusCode).toBe(302);
-      expect(kv.entry('old')?.deleted).toBe(true);
+      expect(portOf(kv).entry('old')?.deleted).toBe(true);
       expect((await post(app, { deleteKey: 'old' })).statusCode).toBe(404);
     });
   });

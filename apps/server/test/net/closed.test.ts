@@ -1,6 +1,7 @@
 import { chmodSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { portOf } from '@ml/kv/internal';
 import { silentLogger } from '@ml/runtime';
 import { afterAll, afterEach, expect, onTestFinished, test, vi } from 'vitest';
 import { runDoctor } from '../../src/cli/doctor.ts';
@@ -115,8 +116,8 @@ test('a server that is open without the word plaintext holds no values, and says
   const answer = await fetch(`${open.url}/api/v1/kv/plan`);
   expect([answer.status, await answer.text()]).toEqual([403, expect.stringContaining('Strangers')]);
   expect(membersOf(open.member.kv)).toHaveLength(2);
-  expect(open.member.kv.entry(VALUES_KEY)).toBeUndefined();
-  expect(closed.member.kv.entry(VALUES_KEY)).toBeDefined();
+  expect(portOf(open.member.kv).entry(VALUES_KEY)).toBeUndefined();
+  expect(portOf(closed.member.kv).entry(VALUES_KEY)).toBeDefined();
 });
 
 test('no page names the key of a value or a counter to a client without the token', async () => {

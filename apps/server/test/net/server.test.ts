@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { joinCluster } from '@ml/cluster';
 import type { PartialConfig } from '@ml/config';
 import { resolveConfig } from '@ml/config/internal';
+import { portOf } from '@ml/kv/internal';
 import { silentLogger } from '@ml/runtime';
 import { describe, expect, test } from 'vitest';
 import { type ServerConfig, serverSection } from '../../src/config/server-config.ts';
@@ -80,7 +81,10 @@ describe('a server', () => {
       detector: 'grafana',
     });
     await cluster.ready();
-    const names = () => server.member.kv.status().members.map(({ name }) => name);
+    const names = () =>
+      portOf(server.member.kv)
+        .status()
+        .members.map(({ name }) => name);
     expect(names()).toEqual(['a', cluster.self.id]);
     await cluster.leave();
     await cluster.close();

@@ -1,3 +1,4 @@
+import { portOf } from '@ml/kv/internal';
 import { EmptyRingError, Reporting } from '@ml/ring';
 import type { SimNode } from '../world/servers/member.ts';
 
@@ -19,7 +20,7 @@ export function closeUpOf(live: readonly SimNode[], all: readonly SimNode[]): Cl
   const figures = { unhealthy: 0, strangers: 0, remembered: 0, queuedChanges: 0 };
   for (const node of live) {
     const members = node.memberlist?.members({ all: true }) ?? [];
-    const queued = node.kv?.status().queued;
+    const queued = portOf(node.kv)?.status().queued;
     const known = [
       ...members.filter(({ state }) => state === 'alive' || state === 'suspect'),
       ...(node.ring?.instances.map(({ id }) => ({ name: id })) ?? []),

@@ -1,3 +1,4 @@
+import { portOf } from '@ml/kv/internal';
 import type { RingInspection } from '@ml/ring/internal/page';
 import { RingDesc } from '@ml/ring/model';
 import { PartitionRing, PartitionRingDesc } from '@ml/ring/partition';
@@ -43,8 +44,8 @@ export class RingViews {
 
   of({ kv, spec }: SimNode, { key, rules }: KnownRing): Kept | undefined {
     if (kv === undefined) return undefined;
-    const instances = kv.entry(key)?.value.removeTombstones(undefined).value;
-    const owners = rules.partitions && kv.entry(rules.partitions)?.value;
+    const instances = portOf(kv).entry(key)?.value.removeTombstones(undefined).value;
+    const owners = rules.partitions && portOf(kv).entry(rules.partitions)?.value;
     const desc = instances instanceof RingDesc ? instances : RingDesc.empty;
     const unixMs = kv.runtime.clock.unixMs();
     const seenMs = runsProduct(spec) ? END_OF_TIME_MS : unixMs;

@@ -1,4 +1,5 @@
 import type { GossipConfig } from '@ml/gossip';
+import { gossipPortOf } from '@ml/gossip/internal';
 import { assert } from '@ml/runtime';
 import { SimCluster } from '../world/servers/cluster.ts';
 import type { SimNode } from '../world/servers/member.ts';
@@ -73,7 +74,10 @@ export function drawnNode(cluster: SimCluster, label: string): SimNode {
 function isQuiet(cluster: SimCluster): boolean {
   return cluster.nodes.every((node) => {
     const memberlist = membersOf(node);
-    if (memberlist.memberCount < cluster.nodes.length || memberlist.queuedBroadcasts > 0) {
+    if (
+      memberlist.memberCount < cluster.nodes.length ||
+      gossipPortOf(memberlist).queuedBroadcasts > 0
+    ) {
       return false;
     }
     return memberlist.members().every(({ state }) => state === 'alive');

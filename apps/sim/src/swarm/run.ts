@@ -1,4 +1,5 @@
 import type { AnyMergeable, Codec } from '@ml/kv';
+import { portOf } from '@ml/kv/internal';
 import { ringCodec } from '@ml/ring';
 import { RingDesc } from '@ml/ring/model';
 import { assert, MlError } from '@ml/runtime';
@@ -243,7 +244,7 @@ class SwarmRun {
   #ringValues(): readonly AnyMergeable[] {
     return this.#cluster.live.flatMap((node) => {
       const key = ringKeyOf(node.spec.config.ring);
-      const value = node.kv?.entry(key)?.value;
+      const value = portOf(node.kv)?.entry(key)?.value;
       return value === undefined ? [] : [value];
     });
   }

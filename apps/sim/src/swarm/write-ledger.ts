@@ -1,4 +1,5 @@
 import { type Codec, jsonLww, LwwMap } from '@ml/kv';
+import { portOf } from '@ml/kv/internal';
 import type { Writes } from '../checks/invariants/writes-kept.ts';
 import type { SimCluster } from '../world/servers/cluster.ts';
 import type { SimNode } from '../world/servers/member.ts';
@@ -44,7 +45,7 @@ export class WriteLedger implements Writes {
   }
 
   held(node: string): ReadonlySet<string> | undefined {
-    const value = this.#cluster.node(node).kv?.entry(KEY)?.value;
+    const value = portOf(this.#cluster.node(node).kv)?.entry(KEY)?.value;
     return value instanceof LwwMap ? new Set(value.entries().map(([item]) => item)) : undefined;
   }
 

@@ -1,3 +1,4 @@
+import { portOf } from '@ml/kv/internal';
 import { describe, expect, test } from 'vitest';
 import { readScenario, runScenario } from '../../src/index.ts';
 import { expectVerdicts, outagesOf } from './verdicts.ts';
@@ -250,8 +251,9 @@ config: { live_store.remove_owner_on_shutdown: ${removes} }`;
     await runScenario(readScenario('s', yaml), {
       onCluster: (cluster) => {
         const count = () =>
-          cluster.node('a-0').kv.entry('collectors/livestore-partitions').value.removeTombstones()
-            .value.owners.length;
+          portOf(cluster.node('a-0').kv)
+            .entry('collectors/livestore-partitions')
+            .value.removeTombstones().value.owners.length;
         for (const atMs of [35_000, 55_000])
           cluster.runtime.timers.after(atMs, () => seen.push(count()));
       },

@@ -7,7 +7,9 @@ import type { Store as ExpressLimitStore } from 'express-rate-limit';
 import type { Store as ExpressStore, SessionData } from 'express-session';
 
 /** `Then`, unless `Imported` comes from a package that is not installed, which makes it `any`. */
-type IfInstalled<Imported, Then, Else = unknown> = symbol extends keyof Imported ? Else : Then;
+export type IfInstalled<Imported, Then, Else = unknown> = symbol extends keyof Imported
+  ? Else
+  : Then;
 
 /** The session of express-session. */
 export type DefaultSession = SessionData;
@@ -15,39 +17,41 @@ export type DefaultSession = SessionData;
 /** A store with all optional methods of express-session. */
 export type ExpressSessionStore = IfInstalled<
   ExpressStore,
-  ExpressStore & Required<Pick<ExpressStore, keyof OptionalMethods>>,
-  OptionalMethods
+  ExpressStore & Required<Pick<ExpressStore, keyof OptionalSessionMethods>>,
+  OptionalSessionMethods
 >;
 
-interface OptionalMethods {
-  all(callback: (error: Failure, sessions?: Record<string, DefaultSession>) => void): void;
-  length(callback: (error: Failure, length?: number) => void): void;
-  clear(callback?: (error?: Failure) => void): void;
-  touch(id: string, session: DefaultSession, callback?: (error?: Failure) => void): void;
+/** The methods that express-session does not require of a store. */
+export interface OptionalSessionMethods {
+  all(callback: (error: SessionFailure, sessions?: Record<string, DefaultSession>) => void): void;
+  length(callback: (error: SessionFailure, length?: number) => void): void;
+  clear(callback?: (error?: SessionFailure) => void): void;
+  touch(id: string, session: DefaultSession, callback?: (error?: SessionFailure) => void): void;
 }
 
+/** The error that a session store passes to a callback. */
 // biome-ignore lint/suspicious/noExplicitAny: as the session libraries declare their errors
-type Failure = any;
+export type SessionFailure = any;
 
 /** What every session library needs. A store returns what it was given, so `get` fits each library's type of session. */
 export interface SessionMethods<Session> {
   get<Stored extends Session = Session>(
     id: string,
-    callback: (error: Failure, session?: Stored | null) => void,
+    callback: (error: SessionFailure, session?: Stored | null) => void,
   ): void;
   set(
     id: string,
     session: Session | { readonly cookie: object },
-    callback?: (error?: Failure) => void,
+    callback?: (error?: SessionFailure) => void,
   ): void;
   /** For `@fastify/session` 11.2 and later. Fails with the code `ENOENT` if the session has ended or has another generation. */
   compareAndSet(
     id: string,
     generation: string,
     session: Session | { readonly cookie: object },
-    callback?: (error?: Failure) => void,
+    callback?: (error?: SessionFailure) => void,
   ): void;
-  destroy(id: string, callback?: (error?: Failure) => void): void;
+  destroy(id: string, callback?: (error?: SessionFailure) => void): void;
   /** Ends all sessions of a user, as after a password change. @throws {ClusterOptionsError} without the option `userOf` */
   destroyUser(user: string | number): Promise<void>;
 }
@@ -68,4 +72,5 @@ export interface LimitMethods {
   resetAll?: () => Promise<void>;
 }
 
+/** A store for express-rate-limit and hono-rate-limiter. */
 export type LimitStore = IfInstalled<ExpressLimitStore, ExpressLimitStore> & LimitMethods;

@@ -7,10 +7,12 @@ export interface StandardSchema<T> {
   };
 }
 
+/** What a schema says of a value: the parsed value, or what is wrong with it. */
 export type SchemaResult<T> =
   { readonly value: T; readonly issues?: undefined } | { readonly issues: readonly SchemaIssue[] };
 
-interface SchemaIssue {
+/** One thing that is wrong with a value, and where. */
+export interface SchemaIssue {
   readonly message: string;
   /** Where in the value the problem is. */
   readonly path?: readonly (PropertyKey | { readonly key: PropertyKey })[] | undefined;

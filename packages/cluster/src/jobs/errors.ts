@@ -18,6 +18,7 @@ export class NoMajorityError extends MlError<'ML_ONCE_NO_MAJORITY'> {
   readonly silent: readonly string[];
 
   /** @param run the job and its due time @param advice what to do, or whether this process knows no other */
+  /** @internal */
   constructor(run: string, minority: Minority, advice: string | boolean) {
     const text = typeof advice === 'string' ? advice : 'Check join and label';
     super('ML_ONCE_NO_MAJORITY', `${run} does not run here: ${describeMinority(minority)}${text}`);

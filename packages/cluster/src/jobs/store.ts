@@ -16,21 +16,22 @@ export interface JobStore {
   /** Why the database cannot hold this job name. */
   checkName(job: string): string | undefined;
   /**
-   * Returns the records of the claimed runs, as far as there are any. `isWritten` marks those that this call has granted,
+   * @internal Returns the records of the claimed runs, as far as there are any. `isWritten` marks those that this call has granted,
    * with a new lease, or skipped.
    */
   claim(
     scope: Scope,
     claims: readonly Claim[],
   ): Promise<readonly (Run & { readonly isWritten: boolean })[]>;
-  /** Extends the leases of runs, and returns the tokens that are still current. */
+  /** @internal Extends the leases of runs, and returns the tokens that are still current. */
   renew(scope: Scope, runs: readonly Run[]): Promise<readonly number[]>;
-  /** Returns the records that have changed. */
+  /** @internal Returns the records that have changed. */
   report(scope: Scope, reports: readonly Report[]): Promise<readonly Run[]>;
-  /** Ends expired leases. Returns the open runs, and those that this call has given up as lost. */
+  /** @internal Ends expired leases. Returns the open runs, and those that this call has given up as lost. */
   sweep(scope: Scope): Promise<readonly Run[]>;
+  /** @internal */
   history(scope: Scope, job: string | undefined): Promise<readonly Run[]>;
-  /** Deletes old records. */
+  /** @internal Deletes old records. */
   prune(scope: Scope): Promise<void>;
   /** Ends its connection. A later call opens another. */
   close?(): Promise<void>;

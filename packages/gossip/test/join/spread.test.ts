@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { gossipPortOf } from '../../src/internal.ts';
 import { Cluster, seen } from '../cluster.ts';
 
 /** Grows 30 clusters without push/pulls, and counts those in which a member has missed a join. */
@@ -25,7 +26,7 @@ test('with random targets only, as in memberlist, some members miss a join', asy
 });
 
 test.each([
-  ['a refutation', (node, other) => other.memberlist.declareDead(node.name)],
+  ['a refutation', (node, other) => gossipPortOf(other.memberlist).declareDead(node.name)],
   ['new metadata', (node) => node.memberlist.updateMeta()],
 ])('%s reaches every member through the cycle of neighbours, G-59', async (_, cause) => {
   let [raised, missed] = [0, 0];

@@ -24,27 +24,33 @@ export class InMemoryStore {
   readonly #watchers = new Watchers({ delayed: false });
   #writes = 0;
 
+  /** @internal */
   get(key: string): Cell | undefined {
     return this.#cells.get(key);
   }
 
+  /** @internal */
   keys(prefix: string): readonly string[] {
     return [...this.#cells.keys()].filter((key) => key.startsWith(prefix));
   }
 
+  /** @internal */
   set(key: string, bytes: Uint8Array): void {
     this.#cells.set(key, { bytes, index: ++this.#writes });
     this.#watchers.changed(key);
   }
 
+  /** @internal */
   delete(key: string): void {
     if (this.#cells.delete(key)) this.#watchers.changed(key);
   }
 
+  /** @internal */
   watchKey(key: string, watcher: Watcher): Disposable {
     return this.#watchers.addKey(key, watcher);
   }
 
+  /** @internal */
   watchPrefix(prefix: string, watcher: Watcher): Disposable {
     return this.#watchers.addPrefix(prefix, watcher);
   }

@@ -1,10 +1,12 @@
 /** The last argument of the calls of values and counters. */
 import { type OptionNames, optionRules } from '@ml/runtime/internal';
 
+/** Options of a call that may wait. */
 export interface Wait {
   readonly signal?: AbortSignal | undefined;
 }
 
+/** Options of a write to a value or a counter. */
 export interface WriteOptions extends Wait {
   /**
    * Resolves only when the write is in this member's values file. If the save fails, the call rejects with a

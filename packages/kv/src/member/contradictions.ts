@@ -1,13 +1,9 @@
 import { type GossipConfig, gossipPresets } from '@ml/gossip';
 import { withoutUndefined } from '@ml/runtime/internal';
 import { KvOptionsError } from '../errors.ts';
-import {
-  type MemberlistKvOptions,
-  type MemberlistKvSettings,
-  memberlistKvDefaults,
-} from './options.ts';
+import { type AllKvSettings, allKvDefaults, type MemberlistKvOptions } from './options.ts';
 
-type Settings = Required<MemberlistKvSettings> & { readonly gossip: GossipConfig };
+type Settings = Required<AllKvSettings> & { readonly gossip: GossipConfig };
 
 /** Whether some settings contradict each other, and the message. The message must suit options, flags and YAML keys alike. */
 type Rule = readonly [applies: (settings: Settings) => boolean, message: string];
@@ -50,7 +46,7 @@ const FAULTS: readonly Rule[] = [
   ],
 ];
 
-type Given = Pick<MemberlistKvOptions, Exclude<keyof MemberlistKvSettings, 'join'> | 'gossip'> & {
+type Given = Pick<MemberlistKvOptions, Exclude<keyof AllKvSettings, 'join'> | 'gossip'> & {
   readonly join?: string | readonly string[] | undefined;
 };
 
@@ -73,7 +69,7 @@ export function refuseContradictions(given: Given): void {
 function messagesOf(rules: readonly Rule[], given: Given): readonly string[] {
   const gossip = { ...gossipPresets.dskit, ...withoutUndefined(given.gossip ?? {}) };
   const settings = {
-    ...memberlistKvDefaults,
+    ...allKvDefaults,
     ...withoutUndefined(given),
     join: [given.join ?? []].flat(),
     gossip,

@@ -1,4 +1,5 @@
 import type { Member, Memberlist } from '@ml/gossip';
+import { gossipPortOf } from '@ml/gossip/internal';
 import { type Runtime, sleep, TimeoutError } from '@ml/runtime';
 import { timeoutSignal, untilAborted } from '@ml/runtime/internal';
 import { DialError } from '@ml/transport';
@@ -130,7 +131,7 @@ export class Replication {
       return state === 'alive' || state === 'suspect';
     };
     const isShown = async (): Promise<boolean> => {
-      const answer = await memberlist.pullState(peer, { request });
+      const answer = await gossipPortOf(memberlist).pullState(peer, { request });
       // A member that is still joining answers with nothing.
       if (!isSyncMessage(answer)) return false;
       const { pairs, newcomers } = decodeDigestMessage(answer);

@@ -1,6 +1,7 @@
 import { afterEach, expect, test } from 'vitest';
 import { z } from 'zod';
 import { jsonLww, LwwMap } from '../../src/index.ts';
+import { portOf } from '../../src/internal.ts';
 import { utf8 } from '../support/bytes.ts';
 import { TestCluster } from '../support/cluster.ts';
 import { RawPeer } from '../support/raw-peer.ts';
@@ -21,7 +22,7 @@ test('a value that its schema refuses is not written, and the error names the it
     code: 'ML_KV_CODEC',
     message: expect.stringContaining('"bad"'),
   });
-  expect(node.kv.entry('k')).toBeUndefined();
+  expect(portOf(node.kv).entry('k')).toBeUndefined();
   await client.cas('k', () => new LwwMap<{ port: number }>().set('good', { port: 1 }, NOW));
   await expect(client.cas('k', () => bad)).rejects.toMatchObject({ code: 'ML_KV_CODEC' });
   expect((await client.get('k'))?.entries()).toEqual([['good', { port: 1 }]]);
@@ -57,9 +58,11 @@ test('one bad item in a full state costs only that item, and is counted and logg
     { level: 'warn', fields: { reason: 'bad_items', key: 'k', items: 1 } },
   ]);
   // Another version of the program may accept the item, so it is relayed.
-  expect(node.kv.status().sentMessages.map(({ pair }) => decode(pair.value))).toEqual([
-    { a: { t: 1, v: { port: 1 } }, bad: { t: 1, v: {} }, z: { t: 1, v: { port: 2 } } },
-  ]);
+  expect(
+    portOf(node.kv)
+      .status()
+      .sentMessages.map(({ pair }) => decode(pair.value)),
+  ).toEqual([{ a: { t: 1, v: { port: 1 } }, bad: { t: 1, v: {} }, z: { t: 1, v: { port: 2 } } }]);
 });
 
 function decode(bytes: Uint8Array): unknown {

@@ -12,6 +12,7 @@ import {
   LwwMap,
   StoreFullError,
 } from '../../src/index.ts';
+import { portOf } from '../../src/internal.ts';
 import { emptyMap, mapCodec, put, seen, TestCluster } from '../support/cluster.ts';
 
 let cluster = new TestCluster();
@@ -34,8 +35,12 @@ describe('a CAS', () => {
     await put(c, node, 'k', 'b', 2);
     await node.client.cas('k', (map) => map?.delete('a'));
     expect((await node.client.get('k'))?.entries()).toEqual([['b', 2]]);
-    expect(node.kv.entry('k')).toMatchObject({ version: 3, codecId: 'map', deleted: false });
-    expect(node.kv.entry('k')?.value.mergeContent()).toEqual(['a', 'b']);
+    expect(portOf(node.kv).entry('k')).toMatchObject({
+      version: 3,
+      codecId: 'map',
+      deleted: false,
+    });
+    expect(portOf(node.kv).entry('k')?.value.mergeContent()).toEqual(['a', 'b']);
     expect(node.metrics.value('memberlist_client_kv_store_value_tombstones', { key: 'k' })).toBe(1);
   });
 
@@ -162,7 +167,7 @@ describe('a CAS', () => {
     await node.client.cas('absent', (map = emptyMap()) => map.delete('a'));
     await node.client.delete('absent');
     expect(c.runtime.now).toBe(startedAt);
-    expect(node.kv.status().store).toMatchObject([{ key: 'k', version: 1 }]);
+    expect(portOf(node.kv).status().store).toMatchObject([{ key: 'k', version: 1 }]);
     expect(node.metrics.value('memberlist_client_cas_failure_total')).toBe(0);
   });
 
@@ -222,13 +227,13 @@ describe('a CAS', () => {
     const node = await c.start({ config: { historyBytes: 10_000 } });
     await put(c, node, 'k', 'a', 1);
     await put(c, node, 'k', 'b', 2);
-    const sent = node.kv.status().sentMessages;
+    const sent = portOf(node.kv).status().sentMessages;
     expect(sent.map(({ changes, version }) => [changes, version])).toEqual([
       [['a'], 1],
       [['b'], 2],
     ]);
     expect(
-      node.kv
+      portOf(node.kv)
         .message(sent[1]?.id ?? 0)
         ?.decode()
         .mergeContent(),
@@ -245,8 +250,10 @@ describe('a CAS', () => {
     const node = await c.start({ config, codecs: [sparing] });
     await put(c, node, 'k', 'a', 1);
     await put(c, node, 'k', 'b', 2);
-    const [, second] = node.kv.status().sentMessages;
-    const shown = node.kv.message(second?.id ?? 0)?.decode();
+    const [, second] = portOf(node.kv).status().sentMessages;
+    const shown = portOf(node.kv)
+      .message(second?.id ?? 0)
+      ?.decode();
     expect(shown?.mergeContent()).toEqual(['b']);
   });
 });

@@ -1,4 +1,5 @@
 import { afterEach, describe, expect, test } from 'vitest';
+import { portOf } from '../../src/internal.ts';
 import { put, seen, TestCluster } from '../support/cluster.ts';
 import { RawPeer } from '../support/raw-peer.ts';
 
@@ -19,11 +20,11 @@ describe('a deleted key', () => {
     await node.client.delete('k');
     await node.client.delete('k');
     await node.client.delete('absent');
-    expect(node.kv.status().store).toMatchObject([{ key: 'k', deleted: true, version: 2 }]);
+    expect(portOf(node.kv).status().store).toMatchObject([{ key: 'k', deleted: true, version: 2 }]);
     await c.runtime.runFor(30_000);
-    expect(node.kv.entry('k')?.deleted).toBe(true);
+    expect(portOf(node.kv).entry('k')?.deleted).toBe(true);
     await c.runtime.runFor(30_000);
-    expect(node.kv.entry('k')).toBeUndefined();
+    expect(portOf(node.kv).entry('k')).toBeUndefined();
     expect(node.metrics.series('memberlist_client_kv_store_value_tombstones')).toEqual([]);
   });
 
@@ -36,7 +37,7 @@ describe('a deleted key', () => {
     await c.runtime.runUntil(() => seen(last, 'k', 'a') === 1, { limitMs: 5000 });
     await last.client.delete('k');
     expect([await last.client.get('k'), await last.client.list('')]).toEqual([undefined, []]);
-    await c.runtime.runUntil(() => nodes.every((node) => node.kv.entry('k')?.deleted), {
+    await c.runtime.runUntil(() => nodes.every((node) => portOf(node.kv).entry('k')?.deleted), {
       limitMs: 5000,
     });
     for (const node of nodes) expect(await node.client.get('k')).toBeUndefined();
@@ -51,7 +52,7 @@ describe('a deleted key', () => {
     await c.runtime.runUntil(() => seen(last, 'k', 'a') === 1, { limitMs: 5000 });
     await last.client.delete('k');
     await c.runtime.runFor(65_000);
-    expect(nodes.map((node) => node.kv.status().store)).toEqual([[], [], []]);
+    expect(nodes.map((node) => portOf(node.kv).status().store)).toEqual([[], [], []]);
     const dropped = 'memberlist_client_messages_to_broadcast_dropped_total';
     expect(nodes.map((node) => node.metrics.value(dropped))).toEqual([0, 0, 0]);
   });
@@ -69,7 +70,7 @@ describe('a deleted key', () => {
     await expect(put(c, node, 'k', 'b', 2)).rejects.toMatchObject(refusal);
     await c.runtime.runFor(70_000);
     // Purged, but a member whose clock is late can still hold the mark.
-    expect(node.kv.entry('k')).toBeUndefined();
+    expect(portOf(node.kv).entry('k')).toBeUndefined();
     await expect(put(c, node, 'k', 'b', 2)).rejects.toMatchObject(refusal);
     await c.runtime.runFor(5000);
     await put(c, node, 'k', 'c', 3);
@@ -101,7 +102,7 @@ describe('a deleted key', () => {
     await put(c, node, 'k', 'a', 1);
     await node.client.delete('k');
     await node.client.cas('k', (map) => map?.delete('a'));
-    expect(node.kv.entry('k')).toMatchObject({ deleted: true, version: 2 });
+    expect(portOf(node.kv).entry('k')).toMatchObject({ deleted: true, version: 2 });
   });
 
   test('is never purged when the timeout is 0', async () => {
@@ -110,7 +111,7 @@ describe('a deleted key', () => {
     await put(c, node, 'k', 'a', 1);
     await node.client.delete('k');
     await c.runtime.runFor(3_600_000);
-    expect(node.kv.entry('k')?.deleted).toBe(true);
+    expect(portOf(node.kv).entry('k')?.deleted).toBe(true);
     await expect(put(c, node, 'k', 'b', 2)).rejects.toThrow('deletions are never forgotten');
   });
 
@@ -167,8 +168,8 @@ describe('a deleted key', () => {
       deleted: true,
       updateTimeMillis: Number.MAX_SAFE_INTEGER,
     });
-    expect(node.kv.entry('k')?.deleted).toBe(true);
+    expect(portOf(node.kv).entry('k')?.deleted).toBe(true);
     await c.runtime.runFor(61_000);
-    expect(node.kv.entry('k')).toBeUndefined();
+    expect(portOf(node.kv).entry('k')).toBeUndefined();
   });
 });

@@ -3,6 +3,7 @@ import { afterEach, expect, test } from 'vitest';
 import { multiKv } from '../../src/clients.ts';
 import { stringCodec } from '../../src/codecs/string.ts';
 import { inMemoryKv, LwwMap } from '../../src/index.ts';
+import { portOf } from '../../src/internal.ts';
 import { mapCodec, PORT, TestCluster, type TestNode } from '../support/cluster.ts';
 
 let c = new TestCluster();
@@ -32,7 +33,8 @@ async function expectStoreState({ node, prefix, key, errors }: ReturnType<typeof
   const { kv } = node;
   const stored = {};
   // Not through the client, which rejects reads of a full store.
-  for (const name of kv.keysOf(mapCodec)) stored[name] = kv.entry(name).value.entries();
+  for (const name of portOf(kv).keysOf(mapCodec))
+    stored[name] = portOf(kv).entry(name).value.entries();
   if (node === c.nodes[2]) {
     // Its store lacks keys of the cluster, so a mirror of all would be wrong.
     expect(errors.prefix).toBe('ML_KV_INCOMPLETE');

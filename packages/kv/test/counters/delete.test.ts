@@ -1,5 +1,6 @@
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { CounterShares, counterCodec } from '../../src/codecs/counter.ts';
+import { portOf } from '../../src/internal.ts';
 import { utf8 } from '../support/bytes.ts';
 import { PORT, TestCluster } from '../support/cluster.ts';
 import { memoryFile } from '../support/memory-file.ts';
@@ -33,7 +34,7 @@ test('delete() frees the key everywhere, and the counter can be used again at on
     false,
   ]);
   expect((await cluster.settle(watch.next())).value).toBe(0);
-  expect([a.kv.keysOf(counterCodec), b.kv.keysOf(counterCodec)]).toEqual([[], []]);
+  expect([portOf(a.kv).keysOf(counterCodec), portOf(b.kv).keysOf(counterCodec)]).toEqual([[], []]);
   for (const { kv } of [a, b]) await kv.counter('quota').add(1);
   await run(1000);
   expect(await totals(a, b)).toEqual([2, 2]);
@@ -52,7 +53,7 @@ test('what a cut-off member adds and subtracts after a delete counts exactly', a
   expect(await totals(a, b, await start())).toEqual([-3, -3, -3]);
   await b.kv.counter('quota').delete();
   await run(1000);
-  expect([await totals(a, b), a.kv.keysOf(counterCodec)]).toEqual([[0, 0], []]);
+  expect([await totals(a, b), portOf(a.kv).keysOf(counterCodec)]).toEqual([[0, 0], []]);
 });
 
 test.each(Object.keys(ways))(
@@ -88,7 +89,7 @@ test('a reset outlasts more deletes than a store keeps amounts for, also for the
     await counter.delete();
   }
   await run(6 * 60_000);
-  expect(a.kv.entry('ml/counter-resets').value.mergeContent().length).toBeLessThan(4500);
+  expect(portOf(a.kv).entry('ml/counter-resets').value.mergeContent().length).toBeLessThan(4500);
   const back = await start({ valuesFile });
   await run(5000);
   expect(await totals(a, back)).toEqual([0, 0]);

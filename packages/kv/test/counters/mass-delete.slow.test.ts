@@ -1,5 +1,6 @@
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { CounterShares, counterCodec } from '../../src/codecs/counter.ts';
+import { portOf } from '../../src/internal.ts';
 import { TestCluster } from '../support/cluster.ts';
 import { memoryFile } from '../support/memory-file.ts';
 
@@ -14,7 +15,7 @@ const range = (length) => Array.from({ length }, (_, at) => at);
 /** Long keys reach the limits, which count bytes, with fewer counters. */
 const keysOf = (count) => range(count).map((at) => `usage/${at}`.padEnd(1000, '.'));
 const sumAt = async ({ kv }) => (await kv.counters()).reduce((sum, { total }) => sum + total, 0);
-const resetsAt = ({ kv }) => kv.entry('ml/counter-resets').value.mergeContent().length;
+const resetsAt = ({ kv }) => portOf(kv).entry('ml/counter-resets').value.mergeContent().length;
 const refusalOf = (call) =>
   call.then(() => undefined).catch(({ code, message }) => `${code}: ${message}`);
 

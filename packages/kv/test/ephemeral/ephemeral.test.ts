@@ -1,10 +1,11 @@
 import { describe, expect, test } from 'vitest';
+import { portOf } from '../../src/internal.ts';
 import { TestCluster } from '../support/cluster.ts';
 
 const MINUTE = 60_000;
 const FOR_A_DAY = { ttlMs: 24 * 60 * MINUTE };
 const keysAt = async ({ kv }) => (await kv.ephemeral().list()).map(({ key }) => key);
-const heldAt = ({ kv }) => kv.entry('ml/ephemeral')?.value.size ?? 0;
+const heldAt = ({ kv }) => portOf(kv).entry('ml/ephemeral')?.value.size ?? 0;
 
 async function started(count = 3, options = {}) {
   const cluster = new TestCluster();
@@ -310,7 +311,7 @@ describe('limits', () => {
       await wait(10);
     }
     await wait(20 * MINUTE);
-    const [a, b] = nodes.map(({ kv }) => kv.entry('ml/ephemeral').value);
+    const [a, b] = nodes.map(({ kv }) => portOf(kv).entry('ml/ephemeral').value);
     expect(a.mergeContent().toSorted()).toEqual(b.mergeContent().toSorted());
     expect(a.bytes).toBeLessThanOrEqual(512 * 1024);
     expect([0, 700, 1999].map((at) => a.get(keyOf(at)) !== undefined)).toEqual([false, true, true]);

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { createMemberlistKv, jsonLww, memberlistKvDefaults } from '../../src/index.ts';
+import { portOf } from '../../src/internal.ts';
 import { PORT, TestCluster } from '../support/cluster.ts';
 
 function world() {
@@ -55,7 +56,7 @@ test.for(['at the start', 'later'])(
     const empty = codec.decode(new TextEncoder().encode('{}'));
     await a.client(codec).cas('key', () => empty.set('n', 7, cluster.runtime.clock.unixMs()));
     const b = await start({ join: ['10.0.0.1'], codecs: when === 'later' ? [] : [codec] });
-    await cluster.settle(b.addCodec(codec));
+    await cluster.settle(portOf(b).addCodec(codec));
     expect((await b.client(codec).get('key')).get('n')).toBe(7);
   },
 );
@@ -83,4 +84,16 @@ test('dns and resolveHost each replace the resolver, and all three together are 
   await start({ join: ['dns+unknown:7946'], resolver, dns });
   expect(first.memberlist.memberCount).toBe(3);
   await expect(start({ resolver, dns, resolveHost })).rejects.toThrow('resolver has no effect');
+});
+
+test.for([
+  [{ minJoinBackoffMs: 120_000 }, /minimum join backoff/],
+  [{ casMinBackoffMs: 20_000 }, /minimum CAS backoff/],
+  [{ abortIfJoinFails: true, maxJoinRetries: 0 }, /retried forever/],
+  [{ rejoinSeeds: ['127.0.0.1:1'], rejoinMissingIntervalMs: 0 }, /never used/],
+])('the settings %j warn', async ([settings, warning]) => {
+  const { cluster, start } = world();
+  await start(settings);
+  const warnings = cluster.log.lines.filter(({ level }) => level === 'warn');
+  expect(warnings.map(({ message }) => message).join()).toMatch(warning);
 });

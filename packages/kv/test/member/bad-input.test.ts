@@ -2,6 +2,7 @@ import { formatAddress } from '@ml/transport/internal';
 import { afterEach, describe, expect, test } from 'vitest';
 import { joinPairs, splitPairs } from '../../src/codecs/full-state.ts';
 import { jsonLww } from '../../src/index.ts';
+import { portOf } from '../../src/internal.ts';
 import type { RejectReason } from '../../src/metrics.ts';
 import { decodeKeyValuePair, type KeyValuePair } from '../../src/wire.ts';
 import { fromHex, utf8 } from '../support/bytes.ts';
@@ -83,7 +84,7 @@ describe('a message of a peer', () => {
       );
       const lines = c.log.lines.filter(({ message }) => message === 'value of a peer refused');
       expect(lines).toMatchObject([{ level: 'warn', fields: { reason, via: 'gossip' } }]);
-      expect(node.kv.status().store).toEqual([]);
+      expect(portOf(node.kv).status().store).toEqual([]);
       await expectAlive(node, peer);
     },
   );
@@ -100,7 +101,7 @@ describe('a message of a peer', () => {
     await put(c, node, 'k', 'a', 1);
     await peer.pair(node, { key: 'k', codec: 'other', value: utf8('{"b":{"t":1,"v":1}}') });
     expect(rejected(node, 'gossip', 'codec_mismatch')).toBe(1);
-    expect(node.kv.entry('k')).toMatchObject({ codecId: 'map', version: 1 });
+    expect(portOf(node.kv).entry('k')).toMatchObject({ codecId: 'map', version: 1 });
   });
 
   test('with a new key is refused when the store is at its capacity', async () => {
@@ -131,13 +132,13 @@ describe('a message of a peer', () => {
     const unknown = fromHex('5a021234');
     await peer.message(node, Uint8Array.of(...first, ...unknown, ...pairBytes(good)));
     expect(seen(node, 'good', 'a')).toBe(1);
-    expect(node.kv.entry('ignored')).toBeUndefined();
+    expect(portOf(node.kv).entry('ignored')).toBeUndefined();
   });
 
   test('that deletes an unknown key does nothing', async () => {
     const { node, peer } = await setUp();
     await peer.pair(node, { ...good, deleted: true, updateTimeMillis: NOW });
-    expect(node.kv.status().store).toEqual([]);
+    expect(portOf(node.kv).status().store).toEqual([]);
   });
 
   test('is passed on without the parts that were already known', async () => {
@@ -145,17 +146,23 @@ describe('a message of a peer', () => {
     await put(c, node, 'good', 'a', 1);
     const value = utf8(`{"a":{"t":1,"v":0},"b":{"t":${NOW},"v":2}}`);
     await peer.pair(node, { ...good, value });
-    const [, sent] = node.kv.status().sentMessages;
+    const [, sent] = portOf(node.kv).status().sentMessages;
     expect(sent?.changes).toEqual(['b']);
-    expect(node.kv.status().receivedMessages).toMatchObject([{ version: 2, changes: ['b'] }]);
+    expect(portOf(node.kv).status().receivedMessages).toMatchObject([
+      { version: 2, changes: ['b'] },
+    ]);
   });
 
   test('that brings nothing new is not passed on', async () => {
     const { node, peer } = await setUp();
     await peer.pair(node, good);
     await peer.pair(node, good);
-    expect(node.kv.status().sentMessages).toHaveLength(1);
-    expect(node.kv.status().receivedMessages.map(({ version }) => version)).toEqual([1, 0]);
+    expect(portOf(node.kv).status().sentMessages).toHaveLength(1);
+    expect(
+      portOf(node.kv)
+        .status()
+        .receivedMessages.map(({ version }) => version),
+    ).toEqual([1, 0]);
     expect(node.metrics.value('memberlist_client_received_broadcasts_total')).toBe(2);
   });
 
@@ -166,7 +173,7 @@ describe('a message of a peer', () => {
       peer.send(node, Uint8Array.of(8, ...pairBytes({ ...good, value })));
     }
     await c.runtime.runFor(200);
-    expect(node.kv.entry('good')?.value.mergeContent()).toHaveLength(2000);
+    expect(portOf(node.kv).entry('good')?.value.mergeContent()).toHaveLength(2000);
     expect(node.metrics.value('memberlist_client_received_broadcasts_dropped_total')).toBe(0);
   });
 });
@@ -206,7 +213,7 @@ describe('a full state of a peer', () => {
     const { node, peer } = await setUp();
     const keys = Array.from({ length: 5000 }, (_, i) => ({ ...good, key: `key ${i}` }));
     await peer.push(node, ...keys);
-    expect(node.kv.status().store).toHaveLength(50);
+    expect(portOf(node.kv).status().store).toHaveLength(50);
     expect(rejected(node, 'push_pull', 'too_many_keys')).toBe(4950);
   });
 

@@ -1,5 +1,6 @@
 import { gossipPresets } from '@ml/gossip';
 import { expect, test } from 'vitest';
+import { portOf } from '../../src/internal.ts';
 import { mapCodec, PORT, put, TestCluster } from '../support/cluster.ts';
 
 const gossip = { ...gossipPresets.lan, pushPullIntervalMs: 0, compression: false };
@@ -26,7 +27,7 @@ test.each([
       await put(c, c.nodes[at % writers], `key-${at}`, 'item', 'x'.repeat(bytes));
     }
     await c.runtime.runFor(withinMs);
-    expect(c.nodes.map(({ kv }) => kv.keysOf(mapCodec).length)).toEqual(
+    expect(c.nodes.map(({ kv }) => portOf(kv).keysOf(mapCodec).length)).toEqual(
       Array(members).fill(writes),
     );
     await c.close();

@@ -1,6 +1,7 @@
 import { decodePacket, StreamDecoder } from '@ml/gossip/wire';
 import { afterEach, describe, expect, test } from 'vitest';
 import { splitPairs } from '../../src/codecs/full-state.ts';
+import { portOf } from '../../src/internal.ts';
 import { decodeKeyValuePair, type KeyValuePair } from '../../src/wire.ts';
 import { fromHex } from '../support/bytes.ts';
 import { mapCodec, TestCluster } from '../support/cluster.ts';
@@ -81,7 +82,7 @@ describe.each(Object.entries(vectorFile.captures))('the recorded run %s', (_, ru
       const { problem } = splitPairs(answer.userState);
       expect(problem).toBeUndefined();
     }
-    const entry = node.kv.entry(KEY);
+    const entry = portOf(node.kv).entry(KEY);
     expect(entry).toMatchObject({ codecId: 'ringDesc', deleted: true });
     expect(entry?.value instanceof OpaqueRing && [...entry.value.instances.keys()]).toEqual([
       'ingester-a',
@@ -89,7 +90,7 @@ describe.each(Object.entries(vectorFile.captures))('the recorded run %s', (_, ru
     ]);
     expect(node.metrics.sum('ml_kv_rejected_pairs_total')).toBe(0);
     await cluster.runtime.runFor(61_000);
-    expect(node.kv.status().store).toEqual([]);
+    expect(portOf(node.kv).status().store).toEqual([]);
   });
 });
 

@@ -1,5 +1,6 @@
 import type { Transport } from '@ml/transport';
 import { afterEach, describe, expect, test } from 'vitest';
+import { portOf } from '../../src/internal.ts';
 import { PORT, put, seen, TestCluster, type TestNode } from '../support/cluster.ts';
 
 let cluster = new TestCluster();
@@ -11,7 +12,7 @@ afterEach(() => cluster.close());
 
 const seeds = { join: [`dns+seeds:${PORT}`] };
 const memberCounts = (nodes: readonly TestNode[]) =>
-  nodes.map(({ kv }) => kv.status().members.length);
+  nodes.map(({ kv }) => portOf(kv).status().members.length);
 
 function allSee(nodes: readonly TestNode[], value: unknown): () => boolean {
   return () => nodes.every((node) => seen(node, 'k', 'a') === value);
@@ -85,8 +86,8 @@ describe('a cluster of stores', () => {
     const large = 'x'.repeat(11 * 1024 * 1024);
     await put(c, first, 'k', 'a', large);
     expect(first.metrics.value('memberlist_client_messages_to_broadcast_dropped_total')).toBe(1);
-    expect(first.kv.status().queued).toEqual({ local: 0, gossip: 0, bytes: 0 });
-    await c.runtime.runUntil(() => second.kv.entry('k') !== undefined, { limitMs: 30_000 });
+    expect(portOf(first.kv).status().queued).toEqual({ local: 0, gossip: 0, bytes: 0 });
+    await c.runtime.runUntil(() => portOf(second.kv).entry('k') !== undefined, { limitMs: 30_000 });
     expect(seen(second, 'k', 'a')).toBe(large);
   });
 
@@ -153,13 +154,13 @@ describe('joining', () => {
       maxJoinBackoffMs: 5000,
     };
     const early = await c.start({ config });
-    expect(early.kv.status().isolated).toBe(true);
+    expect(portOf(early.kv).status().isolated).toBe(true);
     await c.runtime.runFor(4000);
     const seed = await c.start({}, '10.0.0.9');
-    expect(await c.settle(early.kv.joined())).toBe(1);
+    expect(await c.settle(portOf(early.kv).joining.schedule.joined)).toBe(1);
     await c.runtime.runFor(1000);
     expect(memberCounts([early, seed])).toEqual([2, 2]);
-    expect(early.kv.status().isolated).toBe(false);
+    expect(portOf(early.kv).status().isolated).toBe(false);
   });
 
   test('continues until a name resolves', async () => {
@@ -169,7 +170,7 @@ describe('joining', () => {
     const seed = await c.start();
     await c.runtime.runFor(3000);
     c.setSeeds(seed.ip);
-    expect(await c.settle(early.kv.joined())).toBe(1);
+    expect(await c.settle(portOf(early.kv).joining.schedule.joined)).toBe(1);
     expect(memberCounts([early])).toEqual([2]);
   });
 
@@ -177,7 +178,9 @@ describe('joining', () => {
     const c = fresh();
     const config = { join: [`10.0.0.99:${PORT}`], maxJoinRetries: 3, minJoinBackoffMs: 100 };
     const node = await c.start({ config });
-    await expect(c.settle(node.kv.joined())).rejects.toMatchObject({ code: 'ML_KV_JOIN' });
+    await expect(c.settle(portOf(node.kv).joining.schedule.joined)).rejects.toMatchObject({
+      code: 'ML_KV_JOIN',
+    });
     await expect(c.settle(put(c, node, 'k', 'a', 1))).rejects.toThrow('no member has answered');
     expect(node.kv.state.type).toBe('running');
   });
@@ -220,15 +223,15 @@ describe('joining', () => {
         abortIfJoinFails: true,
       },
     });
-    expect(await c.settle(node.kv.joined())).toBe(1);
-    expect(node.kv.status()).toMatchObject({ isolated: true, state: { type: 'running' } });
+    expect(await c.settle(portOf(node.kv).joining.schedule.joined)).toBe(1);
+    expect(portOf(node.kv).status()).toMatchObject({ isolated: true, state: { type: 'running' } });
   });
 
   test('is done at once when there is nobody to join', async () => {
     const c = fresh();
     const node = await c.start();
-    expect(await node.kv.joined()).toBe(0);
-    expect(node.kv.status().isolated).toBe(false);
+    expect(await portOf(node.kv).joining.schedule.joined).toBe(0);
+    expect(portOf(node.kv).status().isolated).toBe(false);
   });
 });
 
@@ -295,7 +298,11 @@ describe('rejoining', () => {
     const config = { join: [`${balancer}:${PORT}`] };
     const { kv } = await c.start({ config, more: { transport, rejoinMissingIntervalMs: 10_000 } });
     await c.runtime.runFor(600_000);
-    expect(kv.journal.entries().filter(({ kind }) => kind === 'rejoined')).toHaveLength(1);
+    expect(
+      portOf(kv)
+        .journal.entries()
+        .filter(({ kind }) => kind === 'rejoined'),
+    ).toHaveLength(1);
   });
 
   test('finds a seed that restarted at the same address', async () => {

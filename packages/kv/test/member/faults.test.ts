@@ -1,4 +1,5 @@
 import { afterEach, describe, expect, test } from 'vitest';
+import { portOf } from '../../src/internal.ts';
 import { emptyMap, PORT, put, seen, TestCluster, type TestNode } from '../support/cluster.ts';
 
 let cluster = new TestCluster();
@@ -52,7 +53,7 @@ describe('a deletion that some members have not heard of', () => {
     const { one, cut } = await cutOff();
     await one.client.delete('k');
     await cluster.runtime.runFor(120_000);
-    expect(one.kv.entry('k')).toBeUndefined();
+    expect(portOf(one.kv).entry('k')).toBeUndefined();
     cut[Symbol.dispose]();
     await cluster.runtime.runFor(60_000);
     expect(valuesOf('a')).toEqual(['old', 'old', 'old']);

@@ -1,5 +1,7 @@
+import { gossipPortOf } from '@ml/gossip/internal';
 import { seededRandom } from '@ml/runtime';
 import { afterEach, expect, test } from 'vitest';
+import { portOf } from '../../src/internal.ts';
 import { mapCodec, PORT, put, seen, TestCluster } from '../support/cluster.ts';
 
 let c = new TestCluster();
@@ -101,7 +103,7 @@ test.each([1, 2, 3, 4])('it finds the only replica among 12 observers (seed %i)'
   c = new TestCluster(seed);
   const more = { maxQueuedMessages: 2 };
   const [replica, writer, ...observers] = await c.startMany(14, { config, more });
-  for (const { kv } of observers) kv.observe();
+  for (const { kv } of observers) portOf(kv).observe();
   await c.runtime.runFor(3000);
   for (let i = 0; i < 10; i++) await put(c, writer, `k${i}`, 'a', i);
   await c.settle(writer.kv.leave({ strict: true }));
@@ -128,11 +130,14 @@ test.each([
   await put(c, writer, 'k', 'a', 0);
   await c.runtime.runFor(3000);
   const { memberlist } = writer.kv;
-  const pullState = memberlist.pullState.bind(memberlist);
+  const pullState = gossipPortOf(memberlist).pullState.bind(memberlist);
   // Only a ring can still write by then, to remove its instance.
-  const ring = { ...writer, client: writer.kv.port.ungatedClient({ ...mapCodec, heartbeats: {} }) };
+  const ring = {
+    ...writer,
+    client: portOf(writer.kv).ungatedClient({ ...mapCodec, heartbeats: {} }),
+  };
   let written = 0;
-  memberlist.pullState = async (from) => {
+  gossipPortOf(memberlist).pullState = async (from) => {
     if (written < lateWrites) await put(c, ring, 'k', 'a', ++written);
     return await pullState(from);
   };

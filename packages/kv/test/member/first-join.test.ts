@@ -1,5 +1,6 @@
 import { expect, test, vi } from 'vitest';
 import { jsonLww } from '../../src/index.ts';
+import { portOf } from '../../src/internal.ts';
 import { mapCodec, put, seen, TestCluster } from '../support/cluster.ts';
 import { memoryFile } from '../support/memory-file.ts';
 
@@ -44,7 +45,7 @@ async function copiesOfJoin(
   const before = { ...cluster.network.totalTraffic() };
   const [node] = await add(cluster, { ...all, ...newcomer });
   expect(seen(node, 'big', 'text')).toHaveLength(bytes);
-  await cluster.settle(node.kv.joined());
+  await cluster.settle(portOf(node.kv).joining.schedule.joined);
   for (const { kv } of cluster.nodes) expect(kv.memberlist.memberCount).toBe(size + 1);
   await cluster.runtime.runFor(500);
   const after = cluster.network.totalTraffic();
@@ -84,7 +85,7 @@ test('seeds send a newcomer no heartbeats, and compute no digest that it has sto
   for (const node of nodes) await cluster.settle(put(cluster, node, 'key', node.ip, 1));
   vi.clearAllMocks();
   const [newcomer] = await add(cluster, options);
-  expect(await cluster.settle(newcomer.kv.joined())).toBe(21);
+  expect(await cluster.settle(portOf(newcomer.kv).joining.schedule.joined)).toBe(21);
   expect(codec.canonical.mock.calls.length).toBeLessThan(10);
   expect(heartbeats.of.mock.calls.length).toBeLessThan(10);
 });
@@ -115,7 +116,7 @@ test.each(SEEDS)('seeds in two clusters merge, with all values (seed %i)', async
   }
   await cluster.runtime.runFor(10_000);
   const [newcomer] = await add(cluster, {});
-  await cluster.settle(newcomer.kv.joined());
+  await cluster.settle(portOf(newcomer.kv).joining.schedule.joined);
   await cluster.runtime.runFor(500);
   for (const node of cluster.nodes)
     expect([node.kv.memberlist.memberCount, await keysOf(node)]).toEqual([13, ['a', 'b']]);
@@ -164,7 +165,7 @@ test.each([
   for (let seed = 1; seed <= 8; seed++) {
     const cluster = new TestCluster(seed);
     const nodes = await group(cluster, [{ ...last, ...RARE }, options, options, options]);
-    for (const { kv } of isObserver ? nodes.slice(1) : []) kv.observe();
+    for (const { kv } of isObserver ? nodes.slice(1) : []) portOf(kv).observe();
     await put(cluster, { client: nodes[0].kv.client(rareCodec) }, 'key', 'name', 1);
     await cluster.runtime.runFor(5000);
     const [node] = await add(cluster, { join: nodes.map(({ ip }) => ip), ...RARE });
@@ -187,7 +188,7 @@ test.each(SEEDS)(
     }
     cluster.network.kill(writer.ip);
     const node = await cluster.start(optionsOf({ join: nodes.map(({ ip }) => ip), ...RARE }));
-    await cluster.settle(node.kv.joined());
+    await cluster.settle(portOf(node.kv).joining.schedule.joined);
     const present = () => names.filter((name) => seen(node, 'key', name) === 1);
     const afterJoin = present();
     await cluster.settle(node.kv.memberlist.join(servers.map(({ ip }) => ip)));
@@ -210,7 +211,7 @@ test.each(SEEDS)(
     await cluster.settle(keeper.kv.memberlist.join([first.ip]));
     await cluster.runtime.runFor(3000);
     const [node] = await add(cluster, RARE);
-    await cluster.settle(node.kv.joined());
+    await cluster.settle(portOf(node.kv).joining.schedule.joined);
     expect(seen(node, 'key', 'name')).toBe(1);
   },
 );
@@ -238,7 +239,7 @@ test.each([
       await cluster.runtime.runFor(3000);
       const join = [...others, keeper].map(({ ip }) => ip);
       const next = await cluster.start(optionsOf({ join, ...server }));
-      await cluster.settle(next.kv.joined());
+      await cluster.settle(portOf(next.kv).joining.schedule.joined);
       await cluster.settle(keeper.kv.shutdown());
       const node = await cluster.start(optionsOf({ join: [next.ip], ...RARE }));
       expect(seen(node, 'key', 'name'), `seed ${seed}`).toBe(1);

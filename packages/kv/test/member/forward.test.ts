@@ -1,5 +1,6 @@
 import { afterEach, expect, test } from 'vitest';
 import type { AnyMergeable, Codec } from '../../src/index.ts';
+import { portOf } from '../../src/internal.ts';
 import { utf8 } from '../support/bytes.ts';
 import { mapCodec, TestCluster, type TestNode } from '../support/cluster.ts';
 import { pairBytes, RawPeer } from '../support/raw-peer.ts';
@@ -49,7 +50,7 @@ const pair = (text: string) => ({ key: 'k', codec: 'largest', value: utf8(text) 
 /** A field of a newer version. */
 const unknownField = [0x78, 1];
 
-const lastSent = ({ kv }: TestNode) => kv.status().sentMessages.at(-1);
+const lastSent = ({ kv }: TestNode) => portOf(kv).status().sentMessages.at(-1);
 
 test('a message with only new content is passed on byte for byte, with its unknown fields', async () => {
   const { node, peer } = await setUp();
@@ -64,8 +65,8 @@ test('a message with only new content is passed on byte for byte, with its unkno
 test('a change from a full state is passed on without the rest of that state', async () => {
   const { node, peer } = await setUp();
   await peer.push(node, { ...pair('7.0') }, { ...pair('8.0'), key: 'other' });
-  expect(node.kv.status().sentMessages.length).toBeGreaterThanOrEqual(2);
-  for (const { pair: sent } of node.kv.status().sentMessages) {
+  expect(portOf(node.kv).status().sentMessages.length).toBeGreaterThanOrEqual(2);
+  for (const { pair: sent } of portOf(node.kv).status().sentMessages) {
     expect(sent.value.buffer.byteLength).toBeLessThan(100);
   }
 });

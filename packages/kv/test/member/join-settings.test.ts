@@ -1,4 +1,5 @@
 import { afterEach, expect, test } from 'vitest';
+import { portOf } from '../../src/internal.ts';
 import { emptyMap, TestCluster } from '../support/cluster.ts';
 
 let cluster = new TestCluster();
@@ -24,7 +25,7 @@ test.each([[[]], [['10.0.0.2']]])(
     const seed = await cluster.start();
     const config = { join, rejoinSeeds: [seed.ip], rejoinIntervalMs: 60_000 };
     const { kv } = await cluster.start({ config });
-    await cluster.settle(kv.joined());
+    await cluster.settle(portOf(kv).joining.schedule.joined);
     expect(kv.memberlist?.memberCount).toBe(1);
     await cluster.runtime.runFor(60_100);
     expect(kv.memberlist?.memberCount).toBe(2);

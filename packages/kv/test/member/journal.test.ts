@@ -1,4 +1,5 @@
 import { afterEach, expect, test } from 'vitest';
+import { portOf } from '../../src/internal.ts';
 import { Journal } from '../../src/member/inspection/journal.ts';
 import { put, TestCluster } from '../support/cluster.ts';
 
@@ -26,11 +27,15 @@ test('every member writes down who joined, died and left, and which keys were de
   await cluster.runtime.runFor(2000);
   cluster.network.kill(third.ip);
   await cluster.runtime.runFor(90_000);
-  const seen = first.kv.journal.entries().map(({ kind, subject, by }) => [kind, subject, by]);
+  const seen = portOf(first.kv)
+    .journal.entries()
+    .map(({ kind, subject, by }) => [kind, subject, by]);
   const kinds = seen.map(([kind]) => kind);
   expect(kinds.filter((kind) => kind === 'joined')).toHaveLength(3);
   expect(kinds).toEqual(expect.arrayContaining(['suspected', 'died']));
   expect(seen.filter(([kind]) => kind === 'keyDeleted')).toEqual([['keyDeleted', 'k', undefined]]);
-  const own = second.kv.journal.entries().filter(({ kind }) => kind === 'keyDeleted');
+  const own = portOf(second.kv)
+    .journal.entries()
+    .filter(({ kind }) => kind === 'keyDeleted');
   expect(own).toMatchObject([{ subject: 'k', by: second.kv.name, text: 'key k was deleted' }]);
 });

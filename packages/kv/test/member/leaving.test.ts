@@ -1,5 +1,6 @@
 import { afterEach, describe, expect, test } from 'vitest';
 import { LwwMap } from '../../src/index.ts';
+import { portOf } from '../../src/internal.ts';
 import { PORT, put, seen, TestCluster, type TestNode } from '../support/cluster.ts';
 
 let cluster = new TestCluster();
@@ -10,7 +11,7 @@ const fresh = (seed?: number): TestCluster => {
 afterEach(() => cluster.close());
 
 const memberCounts = (nodes: readonly TestNode[]) =>
-  nodes.map(({ kv }) => kv.status().members.length);
+  nodes.map(({ kv }) => portOf(kv).status().members.length);
 
 describe('leaving', () => {
   test('sends own changes first, then the others remove the node at once', async () => {
@@ -90,7 +91,10 @@ describe('leaving', () => {
     await c.settle(second.kv.leave());
     await started;
     await c.runtime.runFor(1000);
-    expect(first.kv.journal.entries()[0]).toMatchObject({ kind: 'left', subject: second.kv.name });
+    expect(portOf(first.kv).journal.entries()[0]).toMatchObject({
+      kind: 'left',
+      subject: second.kv.name,
+    });
   });
 });
 

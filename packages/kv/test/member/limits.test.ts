@@ -1,5 +1,6 @@
 import { afterEach, describe, expect, test } from 'vitest';
 import { StoreFullError } from '../../src/index.ts';
+import { portOf } from '../../src/internal.ts';
 import type { KeyValuePair } from '../../src/wire.ts';
 import { utf8 } from '../support/bytes.ts';
 import { put, seen, TestCluster, type TestNode } from '../support/cluster.ts';
@@ -68,7 +69,8 @@ describe('a key that keeps growing', () => {
   const maxBytes = 100_000;
   const large = 'x'.repeat(5000);
   const part = (name: string) => utf8(JSON.stringify({ [name]: { t: 1, v: large } }));
-  const itemsOf = (node: TestNode, key: string) => node.kv.entry(key)?.value.mergeContent().length;
+  const itemsOf = (node: TestNode, key: string) =>
+    portOf(node.kv).entry(key)?.value.mergeContent().length;
 
   /** Adds large items until one is refused, and returns the error. */
   async function fill(c: TestCluster, node: TestNode, keys: readonly string[]): Promise<unknown> {
@@ -127,7 +129,7 @@ describe('a key that keeps growing', () => {
 
       const mark = { deleted: true, updateTimeMillis: c.runtime.clock.unixMs() };
       await peer[via](node, { ...item, ...mark, key: 'big', value: part('item 59') });
-      expect(node.kv.entry('big')?.deleted).toBe(true);
+      expect(portOf(node.kv).entry('big')?.deleted).toBe(true);
     },
   );
 });

@@ -3,6 +3,7 @@ import { DialError } from '@ml/transport';
 import { SimNetwork } from '@ml/transport/sim';
 import { expect, test, vi } from 'vitest';
 import { createMemberlistKv } from '../../src/index.ts';
+import { portOf } from '../../src/internal.ts';
 
 const PORT = 9000;
 /** A failover proxy: leads to the first member that is not in `down`. */
@@ -120,7 +121,7 @@ test.each(['shutdown', 'close'])(
   'observers that dial a seed after its %s bring it the values',
   async (stop) => {
     const { runtime, all, seed, start, read } = await fleet(5, '10.0.0.1');
-    for (const kv of all.slice(1, 4)) kv.observe();
+    for (const kv of all.slice(1, 4)) portOf(kv).observe();
     await runtime.settle(seed[stop]());
     await runtime.runFor(10_000);
     expect(await read(await start(0))).toBe(true);
@@ -151,7 +152,11 @@ test('a member reports that it has found its seed again, as after a periodic rej
   await start(0);
   await runtime.runFor(5000);
   expect(info.mock.calls.filter(([fields]) => fields.event === 'rejoined')).toHaveLength(1);
-  expect(all[1].journal.entries().filter(({ kind }) => kind === 'rejoined')).toHaveLength(1);
+  expect(
+    portOf(all[1])
+      .journal.entries()
+      .filter(({ kind }) => kind === 'rejoined'),
+  ).toHaveLength(1);
 });
 
 test('a leave costs three exchanges at a forwarded address', async () => {

@@ -1,6 +1,7 @@
 import { afterEach, expect, test } from 'vitest';
 import { joinPairs } from '../../src/codecs/full-state.ts';
 import type { AnyMergeable, Codec } from '../../src/index.ts';
+import { portOf } from '../../src/internal.ts';
 import { utf8 } from '../support/bytes.ts';
 import { mapCodec, TestCluster, type TestNode } from '../support/cluster.ts';
 import { pairBytes, RawPeer } from '../support/raw-peer.ts';
@@ -60,7 +61,7 @@ test('a full state that takes long to merge is merged in several turns', async (
   const peer = await RawPeer.create(cluster);
   await peer.exchange(node, joinPairs(pairs));
   await cluster.runtime.runFor(100);
-  expect(node.kv.status().store).toHaveLength(100);
+  expect(portOf(node.kv).status().store).toHaveLength(100);
   expect(Math.max(...turns)).toBeLessThanOrEqual(3);
 });
 
@@ -70,7 +71,7 @@ test('messages that take long to merge are merged in several turns', async () =>
   const peer = await RawPeer.create(cluster);
   for (const bytes of pairs) peer.send(node, Uint8Array.of(8, ...bytes));
   await cluster.runtime.runFor(100);
-  expect(node.kv.status().store).toHaveLength(100);
+  expect(portOf(node.kv).status().store).toHaveLength(100);
   expect(Math.max(...turns)).toBeLessThanOrEqual(3);
 });
 
@@ -84,7 +85,7 @@ test('messages are dropped and counted when more come than can be merged', async
   await cluster.runtime.runFor(1000);
   const dropped = node.metrics.value('memberlist_client_received_broadcasts_dropped_total') ?? 0;
   expect(dropped).toBeGreaterThan(0);
-  expect(node.kv.status().store).toHaveLength(2000 - dropped);
+  expect(portOf(node.kv).status().store).toHaveLength(2000 - dropped);
   expect(Math.max(...turns)).toBeLessThanOrEqual(4);
 });
 
@@ -100,7 +101,7 @@ test('an address whose messages take too long to merge is ignored for a while', 
   }
   const refused = node.metrics.value('ml_gossip_rejected_total', { reason: 'cpu_limit' });
   expect(refused).toBeGreaterThan(0);
-  expect(node.kv.status().store.length).toBeLessThan(1000);
+  expect(portOf(node.kv).status().store.length).toBeLessThan(1000);
 });
 
 test('a node has started when it has merged all that it got from the first members', async () => {
@@ -109,7 +110,7 @@ test('a node has started when it has merged all that it got from the first membe
   const peer = await RawPeer.create(cluster);
   await peer.exchange(first, joinPairs(pairs));
   const { node } = await slowNode([`${first.ip}:7946`]);
-  expect(node.kv.status().store).toHaveLength(100);
+  expect(portOf(node.kv).status().store).toHaveLength(100);
 });
 
 test.each([

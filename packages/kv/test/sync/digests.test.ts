@@ -1,4 +1,5 @@
 import { expect, test, vi } from 'vitest';
+import { portOf } from '../../src/internal.ts';
 import { mapCodec, put, seen, TestCluster } from '../support/cluster.ts';
 
 /** Only push/pulls carry changes. */
@@ -54,9 +55,13 @@ test('a live tombstone is a difference, and an expired one is not', async () => 
   await put(cluster, a, 'big', 'gone', 1);
   await a.client.cas('big', (map) => map.delete('gone'));
   await bytesOfMinute();
-  expect(b.kv.entry('big').value.mergeContent()).toContain('gone');
+  expect(portOf(b.kv).entry('big').value.mergeContent()).toContain('gone');
   await cluster.runtime.runFor(600_000);
-  expect((await add()).kv.entry('big').value.mergeContent()).not.toContain('gone');
+  expect(
+    portOf((await add()).kv)
+      .entry('big')
+      .value.mergeContent(),
+  ).not.toContain('gone');
   await bytesOfMinute();
   expect(await bytesOfMinute()).toBeLessThan(LONG.length);
 });
@@ -76,7 +81,7 @@ test('a member that does not announce digests gets full states', async () => {
 
 test('an observer of all keys declines digests, and gets a full state', async () => {
   const { cluster, a, b, bytesOfMinute } = await pair({ pushPullIntervalMs: 0 });
-  b.kv.observe();
+  portOf(b.kv).observe();
   await put(cluster, a, 'new', 'n', 1);
   await bytesOfMinute();
   expect(seen(b, 'new', 'n')).toBe(1);
@@ -84,7 +89,7 @@ test('an observer of all keys declines digests, and gets a full state', async ()
 
 test('an observer of one codec compares the other keys by their digests', async () => {
   const { cluster, a, b, bytesOfMinute } = await pair({ pushPullIntervalMs: 0 });
-  b.kv.observe({ id: 'other' });
+  portOf(b.kv).observe({ id: 'other' });
   await put(cluster, a, 'new', 'n', 1);
   expect(await bytesOfMinute()).toBeLessThan(LONG.length);
   expect(seen(b, 'new', 'n')).toBe(1);
@@ -94,7 +99,7 @@ test('an observer answers digests with the observed keys of a third member, K-65
   const { cluster, a, b, add, bytesOfMinute } = await pair({ pushPullIntervalMs: 0 });
   const c = await add();
   await bytesOfMinute();
-  b.kv.observe(mapCodec);
+  portOf(b.kv).observe(mapCodec);
   cluster.network.partition([a.ip], [c.ip]);
   await put(cluster, c, 'new', 'n', 1);
   for (let minute = 0; minute < 5; minute++) await bytesOfMinute();
@@ -112,7 +117,7 @@ test('a codec whose canonical() throws is compared by its encoding', async () =>
 test('a member without a codec is sent none of its keys, and still gets the others', async () => {
   const { cluster, a, b, bytesOfMinute } = await pair();
   const codec = { ...mapCodec, id: 'only-a' };
-  await cluster.runtime.settle(a.kv.addCodec(codec));
+  await cluster.runtime.settle(portOf(a.kv).addCodec(codec));
   await put(cluster, { ...a, client: a.kv.client(codec) }, 'own', 'n', LONG);
   await put(cluster, a, 'common', 'n', 1);
   expect(await bytesOfMinute()).toBeLessThan(LONG.length);

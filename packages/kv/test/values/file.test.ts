@@ -1,6 +1,7 @@
 import { sleep } from '@ml/runtime';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { LwwMap } from '../../src/index.ts';
+import { portOf } from '../../src/internal.ts';
 import { VALUES_KEY, valuesCodec } from '../../src/values/codec.ts';
 import { mapCodec, PORT, put, TestCluster } from '../support/cluster.ts';
 import { memoryFile } from '../support/memory-file.ts';
@@ -150,13 +151,13 @@ test('the newest 10,000 tombstones of values are kept, and those of no other key
   await cluster.runtime.runFor(600_000);
   await node.kv.values().set('k', 1);
   await node.kv.client(mapCodec).cas('other', (map) => map.set('b', 1, 1));
-  const kept = node.kv.entry(VALUES_KEY).value.mergeContent();
+  const kept = portOf(node.kv).entry(VALUES_KEY).value.mergeContent();
   expect([kept.length, kept.includes('1999'), kept.includes('2000')]).toEqual([
     10_001,
     false,
     true,
   ]);
-  expect(node.kv.entry('other').value.mergeContent()).toEqual(['b']);
+  expect(portOf(node.kv).entry('other').value.mergeContent()).toEqual(['b']);
 });
 
 test.each(['', '\n'])('an empty file counts as a missing one (%j)', async (text) => {

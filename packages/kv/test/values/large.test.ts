@@ -1,6 +1,8 @@
 import { createMemberlist, gossipPresets } from '@ml/gossip';
+import { gossipPortOf } from '@ml/gossip/internal';
 import { expect, test } from 'vitest';
 import { pairsByKey } from '../../src/codecs/full-state.ts';
+import { portOf } from '../../src/internal.ts';
 import { atOnce, inTurns } from '../../src/store/turns.ts';
 import { parseValuesFile } from '../../src/values/file-format.ts';
 import { PORT, TestCluster } from '../support/cluster.ts';
@@ -41,7 +43,9 @@ test.each([
   await cluster.settle(peer.join([first.ip]));
   await cluster.runtime.runFor(100);
   await cluster.settle(peer.leave());
-  const pairs = pairsByKey(await cluster.settle(peer.pullState(first.kv.memberlist.self)));
+  const pairs = pairsByKey(
+    await cluster.settle(gossipPortOf(peer).pullState(first.kv.memberlist.self)),
+  );
   for (const key of ['ml/values', 'ml/ephemeral']) {
     const longest = Math.max(...pairs.get(key).map(({ bytes }) => bytes.length));
     expect(longest < 70_000).toBe(isSplit);
@@ -73,12 +77,15 @@ test('a repair sends parts in both directions', async () => {
 
 test('a full state has the writes that were made while its parts were encoded', async () => {
   const { cluster, first } = await filled({ gossip });
-  const { states } = first.kv.port.store;
+  const { states } = portOf(first.kv).store;
   const large = atOnce(states.encodeLarge());
   await first.kv.values().set('k1', 'late');
   await first.kv.values().delete('k2');
   const { kv } = await cluster.start();
-  kv.port.delegate.mergeRemoteState(states.full([], large), false, { host: first.ip, port: PORT });
+  portOf(kv).delegate.mergeRemoteState(states.full([], large), false, {
+    host: first.ip,
+    port: PORT,
+  });
   expect(await kv.values().list()).toEqual(await first.kv.values().list());
 });
 
@@ -93,7 +100,7 @@ test('a member without room for a part does not pass the replaced values on as d
     [first, full],
     [full, behind],
   ]) {
-    await cluster.settle(to.kv.memberlist.pullState(from.kv.memberlist.self));
+    await cluster.settle(gossipPortOf(to.kv.memberlist).pullState(from.kv.memberlist.self));
     await cluster.runtime.runFor(100);
   }
   await expect(full.kv.values().list()).rejects.toHaveProperty('code', 'ML_KV_INCOMPLETE');
@@ -103,7 +110,7 @@ test('a member without room for a part does not pass the replaced values on as d
 test('an observer keeps all parts through its audits', async () => {
   const { cluster } = await filled();
   const observer = cluster.prepare({ config: { join: ['10.0.0.1'] } });
-  observer.kv.port.observe();
+  portOf(observer.kv).observe();
   await cluster.settle(observer.kv.start());
   await cluster.runtime.runFor(70_000);
   expect(await sizes(observer)).toEqual([COUNT - 1, COUNT]);
@@ -163,7 +170,7 @@ test.each([3, 150, 400, 3000])(
 test('encoded parts are reused only while little has changed, and nothing has vanished', async () => {
   const { cluster, first } = await filled({ gossip });
   await first.kv.ephemeral({ ttlMs: 1000 }).set('brief', 1);
-  const { states } = first.kv.port.store;
+  const { states } = portOf(first.kv).store;
   const earlier = atOnce(states.encodeLarge());
   const reused = () =>
     [...atOnce(states.encodeLarge(earlier))]
@@ -181,7 +188,7 @@ test('many ephemeral values are renewed a few thousand at a time, and none lapse
   const cluster = new TestCluster();
   const [{ kv }] = await cluster.startMany(1);
   for (let n = 0; n < 5000; n++) await kv.ephemeral().set(`k${n}`, n);
-  const { store } = kv.port;
+  const { store } = portOf(kv);
   let [last, most] = [store.get('ml/ephemeral').value, 0];
   store.writes.addKey('ml/ephemeral', {
     changed: (key) => {

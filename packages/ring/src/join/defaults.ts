@@ -2,7 +2,7 @@ import { HEARTBEAT_RESOLUTION_MS } from '../lifecycle/period.ts';
 import type { LifecyclerConfig } from '../lifecycle/types.ts';
 import { CLOCK_TOLERANCE_MS } from '../lookup/freshness.ts';
 import { HEARTBEATS_PER_TIMEOUT } from '../lookup/heartbeat-pace.ts';
-import type { RingConfig } from '../reader/ring.ts';
+import type { RingConfig } from '../lookup/view.ts';
 
 /**
  * The defaults of the `-ring.*` flags: how a ring is read, and how an instance is kept in it. They equal the defaults

@@ -29,6 +29,7 @@ export { randomTokenGenerator, type TakenTokens, type TokenGenerator } from './t
 export { memoryTokensStore, type TokensStore } from './tokens-store.ts';
 export type {
   BasicLifecyclerConfig,
+  CommonLifecyclerOptions,
   InstanceIdentity,
   InstanceOptions,
   Lifecycler,

@@ -217,7 +217,7 @@ describe('stored tokens', () => {
     const tokensStore = memoryTokensStore();
     const lifecycler = await start(at, {}, { tokensStore });
     await untilActive(at, lifecycler);
-    lifecycler.shutdown.clearTokens = true;
+    lifecycler.shutdownChoices.clearTokens = true;
     await at.settle(lifecycler.close());
     expect(tokensStore.text).toBeUndefined();
   });

@@ -1,4 +1,5 @@
 import { createMemberlistKv } from '@ml/kv';
+import { portOf } from '@ml/kv/internal';
 import { recordingLogger } from '@ml/runtime';
 import { VirtualRuntime } from '@ml/runtime/virtual';
 import { SimNetwork } from '@ml/transport/sim';
@@ -40,7 +41,7 @@ export function vectorCluster(seed = 1, options = {}) {
     };
     one.kv = await runtime.settle(createMemberlistKv({ ...wiring, ...store }));
     if (ring) one.ring = await runtime.settle(joinRing({ kv: one.kv, name: 'workers', ...ring }));
-    one.entryOf = (id) => one.kv.entry(KEY)?.value.get(id);
+    one.entryOf = (id) => portOf(one.kv).entry(KEY)?.value.get(id);
     all.push(one);
     await runtime.runFor(130);
     return one;
@@ -72,7 +73,7 @@ export function vectorCluster(seed = 1, options = {}) {
     const instances = members.filter(({ ring }) => ring?.lifecycler);
     let ageMs = 0;
     for (const end = runtime.now + ms; runtime.now < end; await runtime.runFor(100)) {
-      for (const ring of readers.flatMap(({ kv }) => kv.entry(KEY)?.value ?? [])) {
+      for (const ring of readers.flatMap(({ kv }) => portOf(kv).entry(KEY)?.value ?? [])) {
         for (const { name, node } of instances)
           ageMs = Math.max(ageMs, node.clock.unixMs() - ring.get(name).heartbeatUnixS * 1000);
       }

@@ -7,7 +7,7 @@ import { Partitions } from './partitions.ts';
 import { type HostTransport, SimHost } from './sim-host.ts';
 import { TrafficCounter } from './traffic.ts';
 
-/** Options of {@link Paths}. */
+/** How a simulated network carries packets and streams. */
 export interface PathsOptions {
   readonly runtime: VirtualRuntime;
   /**

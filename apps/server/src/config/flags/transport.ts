@@ -8,7 +8,8 @@ import {
   string,
   stringList,
 } from '@ml/config';
-import { tcpTransportDefaults as defaults, type TcpTransportFlags } from '@ml/transport/internal';
+import type { TcpTransportFlags } from '@ml/transport';
+import { tcpTransportDefaults as defaults } from '@ml/transport/internal';
 
 const advanced = { category: 'advanced' } as const;
 

@@ -1,4 +1,5 @@
-import { type KvEntryView, LwwMap } from '@ml/kv';
+import { LwwMap } from '@ml/kv';
+import { type KvEntryView, portOf } from '@ml/kv/internal';
 import { ringCodec } from '@ml/ring';
 import { ProblemError } from '../../contract/problem.ts';
 import type { StoreEntry } from '../../contract/schema/store.ts';
@@ -26,7 +27,7 @@ export async function deleteKey(
   key: string,
   confirm: string | undefined,
 ): Promise<StoreEntry> {
-  const entry = kv.entry(key);
+  const entry = portOf(kv).entry(key);
   if (entry?.deleted !== false) throw noSuchKey(key);
   const use = whyInUse(key, entry, kv.runtime.clock.unixMs());
   if (use !== undefined && confirm !== key) {

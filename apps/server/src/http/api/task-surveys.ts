@@ -1,4 +1,5 @@
-import type { TaskReport } from '@ml/kv/wire';
+import type { TaskReport } from '@ml/kv/internal';
+import { portOf } from '@ml/kv/internal';
 import { sleep } from '@ml/runtime';
 import { formatAddress } from '@ml/transport/internal';
 import { downIn } from '../../contract/down.ts';
@@ -73,7 +74,9 @@ export class TaskSurveys {
 
   /** Asks members and not only instances, because a worker that drains has left the ring. */
   async #ask(ring: RingWatch): Promise<Answers> {
-    const { memberlist, port, runtime, joinState, isolation } = this.#watch.kv;
+    const { memberlist, runtime, joinState } = this.#watch.kv;
+    const port = portOf(this.#watch.kv);
+    const { isolation } = port.joining;
     const members = memberlist?.members() ?? [];
     const answers = await Promise.all(
       // ml-server runs no tasks, so one that is down need not delay the answer.

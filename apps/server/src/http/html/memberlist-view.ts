@@ -1,4 +1,4 @@
-import type { HistoryMessage, KvStatus } from '@ml/kv';
+import type { HistoryMessage, KvStatus } from '@ml/kv/internal';
 import { formatAddress } from '@ml/transport/internal';
 import { byteSize } from '../../contract/format.ts';
 import { clockTime, relative, rfc3339 } from '../../contract/time.ts';

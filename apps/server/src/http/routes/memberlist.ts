@@ -1,4 +1,5 @@
 import { inspect } from 'node:util';
+import { portOf } from '@ml/kv/internal';
 import { ringCodec } from '@ml/ring';
 import { MlError } from '@ml/runtime';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
@@ -31,8 +32,8 @@ export function memberlistRoutes(app: FastifyInstance, context: HttpContext): vo
       return await sendText(reply, 405, 'deleting messages takes a POST of deleteMessages=true');
     }
     if (wantsJson(request.headers.accept))
-      return await sendJson(reply, memberlistJson(kv.status()));
-    const body = memberlistView(kv.status(), context.changesOnlyAt !== undefined);
+      return await sendJson(reply, memberlistJson(portOf(kv).status()));
+    const body = memberlistView(portOf(kv).status(), context.changesOnlyAt !== undefined);
     return await sendPage(request, reply, { title: 'Memberlist', body, live: true });
   });
   app.post(
@@ -48,7 +49,7 @@ export function memberlistRoutes(app: FastifyInstance, context: HttpContext): vo
           'nothing to do: post deleteMessages=true or deleteKey=<key>',
         );
       }
-      kv.clearHistory();
+      portOf(kv).clearHistory();
       return await reply.redirect('/memberlist?deleteMessages=false', 302);
     },
   );
@@ -65,7 +66,7 @@ async function deleteKey(
   if (kv.state.type !== 'running') {
     return await sendText(reply, 503, `the store is ${kv.state.type}: nothing can be changed now`);
   }
-  const entry = kv.entry(key);
+  const entry = portOf(kv).entry(key);
   if (entry === undefined || entry.deleted) return await sendText(reply, 404, 'key not found');
   const use = whyInUse(key, entry, context.clock.unixMs());
   if (use !== undefined && parameter(request, 'confirm') !== key) {
@@ -79,7 +80,7 @@ async function deleteKey(
 }
 
 async function download(context: HttpContext, key: string, reply: FastifyReply): Promise<void> {
-  const entry = context.member.kv.entry(key);
+  const entry = portOf(context.member.kv).entry(key);
   if (entry === undefined) return await sendText(reply, 404, 'value not found');
   const filename = `${entry.version}-${encodeURIComponent(key)}`;
   await reply
@@ -93,7 +94,7 @@ async function viewKey(
   asked: { readonly key: string; readonly format: string },
   reply: FastifyReply,
 ): Promise<void> {
-  const entry = context.member.kv.entry(asked.key);
+  const entry = portOf(context.member.kv).entry(asked.key);
   if (entry === undefined) return await sendText(reply, 404, 'value not found');
   const value = valueJson(entry.value, () => entry.encode());
   await sendText(reply, 200, formatValue(value, asked.format));
@@ -107,7 +108,7 @@ async function viewMessage(
   if (!/^\d{1,15}$/.test(asked.id)) {
     return await sendText(reply, 400, `${JSON.stringify(asked.id)} is not the number of a message`);
   }
-  const view = context.member.kv.message(Number(asked.id));
+  const view = portOf(context.member.kv).message(Number(asked.id));
   if (view === undefined) return await sendText(reply, 404, 'message not found');
   try {
     const value = valueJson(view.decode(), () => view.message.pair.value);

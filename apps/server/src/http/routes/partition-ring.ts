@@ -1,3 +1,4 @@
+import { portOf } from '@ml/kv/internal';
 import { PartitionRingDesc, partitionRingCodec, partitionRingStatus } from '@ml/ring/partition';
 import type { FastifyInstance } from 'fastify';
 import type { HttpContext } from '../context.ts';
@@ -15,12 +16,12 @@ export function partitionRingRoutes(app: FastifyInstance, context: HttpContext):
   const { kv } = context.member;
   for (const path of ['/partition-ring', '/partition-ring/*']) {
     app.get<{ Params: { readonly '*'?: string } }>(path, taking(), async (request, reply) => {
-      const keys = kv
+      const keys = portOf(kv)
         .status()
         .store.filter(({ codecId, deleted }) => codecId === partitionRingCodec.id && !deleted)
         .map(({ key }) => key);
       const key = request.params['*'] ?? keys[0] ?? '';
-      const ring = kv.entry(key)?.value;
+      const ring = portOf(kv).entry(key)?.value;
       if (!(ring instanceof PartitionRingDesc)) {
         const known = keys.length === 0 ? 'there are none' : `there are: ${keys.join(', ')}`;
         return await sendText(reply, 404, `no partition ring ${JSON.stringify(key)}; ${known}`);

@@ -1,3 +1,4 @@
+import { portOf } from '@ml/kv/internal';
 import type { InstanceDesc } from '@ml/ring';
 import { PartitionRingDesc, partitionRingCodec, partitionRingStatus } from '@ml/ring/partition';
 import type { ClusterView, ProductView, RingSummary } from '../../contract/schema/cluster.ts';
@@ -27,7 +28,7 @@ export function clusterView(snapshot: ClusterSnapshot): ClusterView {
     self: watch.kv.name,
     instance: watch.isMember ? watch.instanceNames.of(watch.kv.name) : undefined,
     mayHaveTasks: mayHaveTasks(snapshot),
-    label: watch.kv.label,
+    label: portOf(watch.kv).label,
     now: unixMs,
     startedAt: watch.startUnixMs,
     ring: {
@@ -128,22 +129,24 @@ function partitionRings(
   { kv }: ClusterWatch,
   rings: readonly ClusterSnapshot[],
 ): ClusterView['partitionRings'] {
-  return kv.keysOf(partitionRingCodec).flatMap((key) => {
-    const value = kv.entry(key)?.value;
-    if (!(value instanceof PartitionRingDesc)) return [];
-    const partitions = partitionRingStatus(value).partitions ?? [];
-    const active = partitions.filter(({ id }) => value.partition(id)?.state === 'Active').length;
-    const owners = rings.find(({ ring }) => ring.rules.partitions === key);
-    const judged = owners && judgePartitions(owners.judged, owners.isDown);
-    return [
-      {
-        key,
-        partitions: partitions.length,
-        active,
-        unreadable: judged && unreadable(judged).length,
-      },
-    ];
-  });
+  return portOf(kv)
+    .keysOf(partitionRingCodec)
+    .flatMap((key) => {
+      const value = portOf(kv).entry(key)?.value;
+      if (!(value instanceof PartitionRingDesc)) return [];
+      const partitions = partitionRingStatus(value).partitions ?? [];
+      const active = partitions.filter(({ id }) => value.partition(id)?.state === 'Active').length;
+      const owners = rings.find(({ ring }) => ring.rules.partitions === key);
+      const judged = owners && judgePartitions(owners.judged, owners.isDown);
+      return [
+        {
+          key,
+          partitions: partitions.length,
+          active,
+          unreadable: judged && unreadable(judged).length,
+        },
+      ];
+    });
 }
 
 function safeToRestart(

@@ -1,4 +1,4 @@
-import type { JournalEntry } from '@ml/kv';
+import type { JournalEntry } from '@ml/kv/internal';
 import type { JournalEntryView } from '../../contract/schema/history.ts';
 import type { InstanceNames } from '../../watch/instance-names.ts';
 

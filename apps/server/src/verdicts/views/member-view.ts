@@ -1,3 +1,4 @@
+import { portOf } from '@ml/kv/internal';
 import { formatAddress } from '@ml/transport/internal';
 import type { MemberView } from '../../contract/schema/instances.ts';
 import { httpAddressOf } from '../../member/shared-settings.ts';
@@ -6,7 +7,7 @@ import { type MemberSnapshot, memberSnapshots } from '../../watch/member-snapsho
 
 /** The answer of `/members`. */
 export function memberViews(watch: ClusterWatch): readonly MemberView[] {
-  return memberSnapshots(watch.members, watch.kv.journal.entries(), undefined)
+  return memberSnapshots(watch.members, portOf(watch.kv).journal.entries(), undefined)
     .map((snapshot) => memberView(watch, snapshot))
     .sort((a, b) => (a.name < b.name ? -1 : Number(a.name > b.name)));
 }

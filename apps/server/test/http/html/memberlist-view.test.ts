@@ -1,4 +1,4 @@
-import type { HistoryMessage, KvStatus } from '@ml/kv';
+import type { HistoryMessage, KvStatus } from '@ml/kv/internal';
 import { expect, test } from 'vitest';
 import { memberlistView } from '../../../src/http/html/memberlist-view.ts';
 

@@ -1,3 +1,5 @@
+import { gossipPortOf } from '@ml/gossip/internal';
+import { portOf } from '@ml/kv/internal';
 import { Write } from '@ml/ring';
 import { MlError } from '@ml/runtime';
 import type { SimCluster } from '../../world/servers/cluster.ts';
@@ -23,7 +25,7 @@ export function snapshotOf(cluster: SimCluster, options: SnapshotOptions): Snaps
 
 function seenBy(node: SimNode, options: SnapshotOptions): SeenNode {
   const { memberlist } = node;
-  const queued = options.queues ? node.kv?.status().queued : undefined;
+  const queued = options.queues ? portOf(node.kv)?.status().queued : undefined;
   return {
     name: node.name,
     memberName: node.memberName,
@@ -34,7 +36,7 @@ function seenBy(node: SimNode, options: SnapshotOptions): SeenNode {
       state,
       incarnation,
     })),
-    queuedBroadcasts: memberlist?.queuedBroadcasts ?? 0,
+    queuedBroadcasts: gossipPortOf(memberlist)?.queuedBroadcasts ?? 0,
     queuedChanges: queued === undefined ? 0 : queued.local + queued.gossip,
     ring: ringOf(node, options.keys),
   };

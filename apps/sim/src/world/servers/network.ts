@@ -1,7 +1,11 @@
+import type { Paths } from '@ml/transport/internal';
 import { SimNetwork } from '@ml/transport/sim';
 
 /** The simulated network, with what only the simulator may ask of it. */
 export class WorldNetwork extends SimNetwork {
+  /** The declarations of `SimNetwork` leave this out. */
+  declare protected readonly paths: Paths;
+
   /** Whether a TCP connection between two hosts can be opened. */
   connects(a: string, b: string): boolean {
     return this.paths.reaches(a, b) && this.paths.reaches(b, a);

@@ -1,5 +1,5 @@
-import type { Member, Memberlist } from '@ml/gossip';
-import { type JoinFailure, JoinSchedule, Seeds } from '@ml/gossip/internal';
+import type { JoinFailure, Member, Memberlist } from '@ml/gossip';
+import { JoinSchedule, Seeds } from '@ml/gossip/internal';
 import { errorMessage, sleep } from '@ml/runtime';
 import type { LimitedLog } from '@ml/runtime/internal';
 import type { Address } from '@ml/transport';
@@ -12,7 +12,7 @@ import type { MemberValues } from '../../values/member-values.ts';
 import type { Lifecycle } from '../lifecycle.ts';
 import type { AllKvOptions, KvEvent } from '../options.ts';
 import type { KnownSeeds } from './known-seeds.ts';
-import { type JoinObstacle, STAGES } from './readiness.ts';
+import { type JoinObstacle, STAGES } from './stages.ts';
 import { ValuesCopy } from './values-copy.ts';
 
 /** The time limit of one attempt to join: two seconds to connect and two for the exchange, as in dskit. */
@@ -127,7 +127,7 @@ export class Joining implements Disposable {
     });
   }
 
-  /** As `MemberlistKv.isolation`. */
+  /** The addresses that did not answer the last attempts to join, if this member has seeds but no peers. */
   get isolation(): readonly JoinFailure[] | undefined {
     return this.#member.isAlone && this.seeds.entries.length > 0
       ? this.schedule.failures

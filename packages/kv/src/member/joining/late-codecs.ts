@@ -54,7 +54,7 @@ export class LateCodecs implements Disposable {
     this.#expiry = this.#runtime.timers.after(PULL_LIMIT_MS, () => this[Symbol.dispose]());
   }
 
-  /** As `MemberlistKv.addCodec`. */
+  /** As `StorePort.addCodec`. */
   async add(codec: Codec<AnyMergeable>, memberlist: Memberlist | undefined): Promise<void> {
     const { id } = codec;
     const known = this.#codecs.has(id) ? this.#codecs.get(id) : undefined;

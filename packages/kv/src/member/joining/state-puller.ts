@@ -1,4 +1,5 @@
 import type { Member, Memberlist } from '@ml/gossip';
+import { gossipPortOf } from '@ml/gossip/internal';
 import type { Random, Runtime } from '@ml/runtime';
 import { onAbort, timeoutSignal } from '@ml/runtime/internal';
 import { type DecodedPair, pairsByKey } from '../../codecs/full-state.ts';
@@ -66,7 +67,7 @@ export class StatePuller {
       if (member === undefined) return;
       this.#ranks.set(member.name, RANK.nothing);
       try {
-        const state = parse(await memberlist.pullState(member), isWanted);
+        const state = parse(await gossipPortOf(memberlist).pullState(member), isWanted);
         awaited.delete(member);
         if (state.size > 0) {
           states.push(state);

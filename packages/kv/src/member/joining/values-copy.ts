@@ -1,5 +1,5 @@
 import type { Member, Memberlist } from '@ml/gossip';
-import { ANSWER_LIMIT_MS, isUnanswered } from '@ml/gossip/internal';
+import { ANSWER_LIMIT_MS, gossipPortOf, isUnanswered } from '@ml/gossip/internal';
 import type { Runtime } from '@ml/runtime';
 import type { Address } from '@ml/transport';
 import { formatAddress } from '@ml/transport/internal';
@@ -102,7 +102,9 @@ export class ValuesCopy implements Disposable {
     try {
       const timeoutMs = this.#timeoutsMs.get(name);
       const limit = timeoutMs === undefined ? {} : { timeoutMs };
-      const pairs = decodePairs(splitPairs(await memberlist.pullState(holder, limit)));
+      const pairs = decodePairs(
+        splitPairs(await gossipPortOf(memberlist).pullState(holder, limit)),
+      );
       if (pairs.some(({ pair }) => isPrivateCodec(pair.codec))) this.#copies += 1;
       this.#answered.add(name);
     } catch (err) {

@@ -1,4 +1,5 @@
 import type { Member, Memberlist } from '@ml/gossip';
+import { gossipPortOf } from '@ml/gossip/internal';
 import { errorMessage, MlError, type Runtime, sleep, throwIfAborted } from '@ml/runtime';
 import { timeoutSignal, untilAborted } from '@ml/runtime/internal';
 import { formatAddress } from '@ml/transport/internal';
@@ -168,7 +169,7 @@ class FinalPush {
 
   async #needsPush(peer: Member): Promise<boolean> {
     const { memberlist, runtime, signal } = this.#parts;
-    const state = await untilAborted(memberlist.pullState(peer), signal, WHAT);
+    const state = await untilAborted(gossipPortOf(memberlist).pullState(peer), signal, WHAT);
     // Checks again, because the pulled state also tells whether the peer has left.
     if (!this.#stays(peer)) return false;
     const lacking = await inTurns(

@@ -1,4 +1,5 @@
 import type { Memberlist } from '@ml/gossip';
+import { gossipPortOf } from '@ml/gossip/internal';
 import { sleep, type Timers } from '@ml/runtime';
 import type { ShutdownBudget } from '@ml/runtime/internal';
 import { counterCodec } from '../../codecs/counter.ts';
@@ -49,7 +50,7 @@ export async function leaveCluster(
     return shareMs > 0 && !(limitMs > 0 && limitMs < shareMs) ? shareMs : limitMs;
   };
   store.leave();
-  memberlist.hasten();
+  gossipPortOf(memberlist).hasten();
   if (quickTimers === undefined) {
     await flushChanges(parts, { ...options, flushTimeoutMs: capped(flushTimeoutMs, 3) });
     await announceLeave(memberlist, { ...options, leaveTimeoutMs: capped(leaveTimeoutMs, 2) });
@@ -111,7 +112,7 @@ export async function announceLeave(
   { runtime, leaveTimeoutMs }: AllKvOptions,
 ): Promise<void> {
   try {
-    memberlist?.hasten();
+    gossipPortOf(memberlist)?.hasten();
     await memberlist?.leave({ timeoutMs: Math.max(0, leaveTimeoutMs) });
   } catch (err) {
     runtime.log.warn({ err }, 'leaving did not reach everyone');

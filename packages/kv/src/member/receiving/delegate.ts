@@ -1,5 +1,6 @@
 import type { BroadcastQueue, Delegate, Member, MemberFilter, Memberlist } from '@ml/gossip';
 import type { JoinSchedule } from '@ml/gossip/internal';
+import { gossipPortOf } from '@ml/gossip/internal';
 import { errorMessage, synchronous } from '@ml/runtime';
 import { LimitedLog } from '@ml/runtime/internal';
 import type { Sender, Transport } from '@ml/transport';
@@ -62,7 +63,7 @@ export interface DelegateMember {
   readonly lateCodecs: LateCodecs | undefined;
   readonly observer: Observer | undefined;
   readonly refusal: ValuesRefusal | undefined;
-  readonly memberlist: Pick<Memberlist, 'countWork' | 'self'> | undefined;
+  readonly memberlist: Pick<Memberlist, 'self'> | undefined;
   readonly joining: {
     readonly waitingFor: string | undefined;
     readonly schedule: Pick<JoinSchedule, 'isFirstJoinPending' | 'awaitsFirstState'>;
@@ -124,7 +125,7 @@ export class KvDelegate implements Delegate, Disposable {
       receivedQueueSize,
       perKeyQueueSize,
       metrics: member.metrics,
-      onWork: (ip, ms) => member.memberlist?.countWork(ip, ms),
+      onWork: (ip, ms) => gossipPortOf(member.memberlist)?.countWork(ip, ms),
       onBurstEnd: (ip) => void member.pullFrom(ip),
     });
     this.#largeStates = new LargeStates(runtime, member.store.states);

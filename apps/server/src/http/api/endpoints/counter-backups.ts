@@ -1,5 +1,5 @@
 import { counterCodec } from '@ml/kv';
-import { backupOf } from '@ml/kv/internal';
+import { backupOf, portOf } from '@ml/kv/internal';
 import { counterBackupsSchema, writtenSchema } from '../../../contract/schema/values.ts';
 import {
   isDurable,
@@ -20,7 +20,7 @@ const read = endpoint({
   run: async ({ context, query: { prefix = '' } }) => {
     const kv = storeOf(context);
     const client = kv.client(counterCodec);
-    const keys = new Set(kv.keysOf(counterCodec));
+    const keys = new Set(portOf(kv).keysOf(counterCodec));
     const listed = (await client.list(prefix).catch(refuse)).filter((key) => keys.has(key));
     const backups = listed.sort().map(async (key) => {
       const counter = await client.get(key);
@@ -46,7 +46,7 @@ const restore = endpoint({
       // The last save includes all earlier writes.
       const options = { durable: durable && at === body.length - 1 };
       try {
-        await kv.counter(key).restore(total, backup, options);
+        await portOf(kv).restoreCounter(key, total, backup, options);
       } catch (error) {
         refuse(error);
       }

@@ -1,5 +1,6 @@
 import { parseDuration } from '@ml/config/internal';
 import type { Values } from '@ml/kv';
+import { portOf } from '@ml/kv/internal';
 import * as z from 'zod';
 import {
   anyJsonSchema,
@@ -93,13 +94,13 @@ const putMany = endpoint({
   answer: writtenSchema,
   run: async ({ context, body, query }) => {
     const values = writerOf(context, query.ttl);
-    await Promise.try(() => context.member.kv.port.replication.check(replicasOf(query))).catch(
+    await Promise.try(() => portOf(context.member.kv).replication.check(replicasOf(query))).catch(
       refuse,
     );
     for (const { key, value } of body) await values.set(key, value).catch(refuse);
     if (replicasOf(query).waitForReplicas) {
       const keys = body.map(({ key }) => key);
-      await context.member.kv.port.replication.confirm(EPHEMERAL_KEY, keys, {}).catch(refuse);
+      await portOf(context.member.kv).replication.confirm(EPHEMERAL_KEY, keys, {}).catch(refuse);
     }
     return { written: body.length };
   },
@@ -176,7 +177,7 @@ function writerOf(context: HttpContext, ttl: string): Values {
 }
 
 function withEnd({ member: { kv } }: HttpContext, { key, value }: JsonValue): EphemeralValue {
-  const end = kv.port.leases.endOf(key);
+  const end = portOf(kv).leases.endOf(key);
   if (end === undefined || 'member' in end) return { key, value, ...end };
   return {
     key,

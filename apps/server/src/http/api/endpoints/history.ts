@@ -1,4 +1,5 @@
 import { Readable } from 'node:stream';
+import { portOf } from '@ml/kv/internal';
 import * as z from 'zod';
 import { ProblemError } from '../../../contract/problem.ts';
 import { eventSchemas } from '../../../contract/schema/events.ts';
@@ -33,7 +34,7 @@ const journal = endpoint({
   run: ({ watch, query }) => {
     const { id, limit } = query;
     const names = watch.instanceNames;
-    const recent = watch.kv.journal.entries();
+    const recent = portOf(watch.kv).journal.entries();
     // One rollout of a large cluster fills the journal, and must not erase an outage.
     const kept = new Set(recent);
     const older = [...watch.verdicts.writes.entries, ...watch.verdicts.queries.entries]
