@@ -124,3 +124,19 @@ test('a member without a codec is sent none of its keys, and still gets the othe
   expect(seen(b, 'common', 'n')).toBe(1);
   expect(await bytesOfMinute()).toBeLessThan(3000);
 });
+
+test('a codec that is added late pulls the full state only of a member that has its values, K-70', async () => {
+  const { cluster, a, add } = await pair();
+  const late = { ...mapCodec, id: 'late' };
+  const others = [await add(), await add(), await add()];
+  await cluster.runtime.runFor(1000);
+  const bytesOf = async ({ kv }) => {
+    const before = cluster.network.totalTraffic().streamBytes;
+    await cluster.runtime.settle(kv.addCodec(late));
+    return cluster.network.totalTraffic().streamBytes - before;
+  };
+  expect(await bytesOf(a)).toBeLessThan(LONG.length);
+  await put(cluster, { ...a, client: a.kv.client(late) }, 'own', 'n', 1);
+  expect(await bytesOf(others[0])).toBeLessThan(3 * LONG.length);
+  expect(seen({ ...others[0], client: others[0].kv.client(late) }, 'own', 'n')).toBe(1);
+});

@@ -1,10 +1,14 @@
-import type { Memberlist } from '@ml/gossip';
+import type { Member, Memberlist } from '@ml/gossip';
+import { gossipPortOf } from '@ml/gossip/internal';
 import type { Runtime } from '@ml/runtime';
 import type { Codec } from '../../codecs/codec.ts';
 import { counterCodec } from '../../codecs/counter.ts';
 import type { AnyMergeable } from '../../codecs/mergeable.ts';
 import type { CodecRegistry } from '../../codecs/registry.ts';
 import { inTurns, type Steps } from '../../store/turns.ts';
+import { summaryRequest } from '../../sync/digest-exchange.ts';
+import { decodeDigestMessage, isSyncMessage } from '../../sync/messages.ts';
+import { understandsSync } from '../../sync/protocol.ts';
 import { StatePuller } from './state-puller.ts';
 
 /**
@@ -83,9 +87,21 @@ export class LateCodecs implements Disposable {
       limitMs: PULL_LIMIT_MS,
       // Asks all members if need be, because only a few of them may have the codec.
       maxAsked: memberlist.memberCount,
+      mayHave: (member) => this.#mayHave(member, id, memberlist),
       isWanted: (pair) => pair.codec === id,
       isEnough: () => true,
     });
+  }
+
+  /**
+   * Asks a member for the digest of a codec's values. Nobody has a ring when a cluster starts, so each member would
+   * otherwise pull the full state of every other.
+   */
+  async #mayHave(member: Member, id: string, memberlist: Memberlist): Promise<boolean> {
+    if (!(understandsSync(memberlist.self) && understandsSync(member))) return true;
+    const request = summaryRequest([...this.#codecs.ids].filter((other) => other !== id));
+    const answer = await gossipPortOf(memberlist).pullState(member, { request });
+    return !isSyncMessage(answer) || Boolean(decodeDigestMessage(answer).codecs.get(id));
   }
 
   /** Returns whether the store now has a peer's copy of the rings. */

@@ -17,10 +17,14 @@ const RANK = { enough: 0, unasked: 1, partial: 2, nothing: 3 } as const;
 /** The wanted pairs of one member's full state, by key. */
 export type PulledState = ReadonlyMap<string, readonly DecodedPair[]>;
 
+const NOTHING: PulledState = new Map();
+
 export interface Pull {
   readonly limitMs: number;
   /** How many members are asked at most. Default 30. */
   readonly maxAsked?: number;
+  /** A cheap question that comes before the pull of a member's full state. Default: every member may have it. */
+  readonly mayHave?: (member: Member) => Promise<boolean>;
   readonly isWanted: (pair: KeyValuePair) => boolean;
   readonly isEnough: (states: readonly PulledState[]) => boolean;
 }
@@ -48,7 +52,7 @@ export class StatePuller {
 
   /** Never rejects. */
   async pull(memberlist: Memberlist, pull: Pull): Promise<Pulled> {
-    const { limitMs, maxAsked = MAX_ASKED, isWanted, isEnough } = pull;
+    const { limitMs, maxAsked = MAX_ASKED, mayHave, isWanted, isEnough } = pull;
     const { timers, log } = this.#runtime;
     const members = this.#inOrder(memberlist);
     const waiting = members.slice(0, maxAsked);
@@ -67,7 +71,10 @@ export class StatePuller {
       if (member === undefined) return;
       this.#ranks.set(member.name, RANK.nothing);
       try {
-        const state = parse(await gossipPortOf(memberlist).pullState(member), isWanted);
+        const isWorthIt = mayHave === undefined || (await mayHave(member));
+        const state = isWorthIt
+          ? parse(await gossipPortOf(memberlist).pullState(member), isWanted)
+          : NOTHING;
         awaited.delete(member);
         if (state.size > 0) {
           states.push(state);
