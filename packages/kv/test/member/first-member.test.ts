@@ -63,6 +63,19 @@ test.each([
   expect(types(nodes)).toEqual([type]);
 });
 
+test('a member does not wait for lost pods that a vanished name has listed', async () => {
+  const cluster = new TestCluster();
+  cluster.setSeeds(...ips(11));
+  cluster.resolver.setAddresses('ready', ips(1, 2));
+  cluster.network.partition(ips(1, 2), ips(11));
+  const nodes = await startAll(cluster, ips(11), { join: WITH_READY_PODS });
+  await cluster.runtime.runFor(60_000);
+  expect(types(nodes)).toEqual(['unknown']);
+  cluster.resolver.setAddresses('ready', []);
+  await cluster.runtime.runFor(30_000);
+  expect(types(nodes)).toEqual(['alone']);
+});
+
 test.each([
   [{ a: ips(1), b: ips(2), c: ips(11) }, 'joined'],
   [{ a: ips(1, 2), b: ips(3, 4), c: ips(11, 12) }, 'joined'],
