@@ -169,8 +169,8 @@ export class Pod implements Process {
     world.trace(`${this.name} is ready`);
   }
 
-  /** A newcomer must know what all members knew before it started, as far as one of them is still there. */
-  #inherit(common: readonly Operation[]): void {
+  /** Whether the manual's exception for new pods that outnumber the old ones applies to this pod. If so, it is reported. */
+  #isOutnumbering(): boolean {
     const world = this.#world;
     const { policy, running, setup } = world;
     const isNew = ({ ip }: Pod) => policy?.ips.includes(ip) === true;
@@ -189,8 +189,16 @@ export class Pod implements Process {
       });
       // The two clusters are as the sides of a partition.
       world.fault(policy.untilMs - world.now);
-      return;
+      return true;
     }
+    return false;
+  }
+
+  /** A newcomer must know what all members knew before it started, as far as one of them is still there. */
+  #inherit(common: readonly Operation[]): void {
+    if (this.#isOutnumbering()) return;
+    const world = this.#world;
+    const { policy, running, setup } = world;
     const old = running.filter(({ client }) => client !== undefined);
     if (setup.seedCount > 0 && world.now - this.#firstStartMs() >= FIRST_WAIT_MS) {
       const holders = old.filter(({ knows }) => common.some((one) => knows.has(one)));
@@ -247,7 +255,9 @@ export class Pod implements Process {
     const world = this.#world;
     const pods = world.tasks.get(key) ?? new Set();
     const [other] = pods;
-    if (other !== undefined && !world.isDisturbed) {
+    // A pod's first tasks can start before its first read, which is when `#inherit()` looks for that exception.
+    const isExcused = () => this.client === undefined && this.#isOutnumbering();
+    if (other !== undefined && !world.isDisturbed && !isExcused()) {
       const isChanged = other.program.calls.length !== this.program.calls.length;
       const verdict = { rule: RULES.overlap, detail: `${key} still runs on ${other.name}` };
       world.report(
