@@ -1,6 +1,6 @@
 /**
  * Takes a large cluster with default options through its start, a crash and the replacement of ten members, in virtual
- * time: `node --max-old-space-size=12288 bench/sim/large.ts servers|instances [MEMBERS]`, after a build. It prints the
+ * time: `node --max-old-space-size=14000 --max-semi-space-size=128 bench/sim/large.ts servers|instances [MEMBERS]`, after a build. It prints the
  * cost so far every five virtual seconds, and exits with 1 if the cluster did not behave.
  */
 
@@ -14,10 +14,11 @@ import { readScenario, runScenario } from '@ml/sim';
 import { SimNetwork } from '@ml/transport/sim';
 import { sized } from '../lib/quick.ts';
 
-const CRASH_S = 25;
-const REPLACE_S = 30;
+/** A cold start takes 17 s. */
+const CRASH_S = 20;
+const REPLACE_S = 21;
 const REPLACED = 10;
-const END_S = 60;
+const END_S = 35;
 const STEP_S = 5;
 
 function printCost(virtualS: number, sentBytes: number, more: string): void {
@@ -119,7 +120,8 @@ async function instances(count: number): Promise<boolean> {
     running.delete(first);
     list();
   });
-  for (let n = 0; n < REPLACED; n++) at(REPLACE_S + n, () => replace([...running][0] as Instance));
+  for (let n = 0; n < REPLACED; n++)
+    at(REPLACE_S + n / 10, () => replace([...running][0] as Instance));
 
   let [lastBytes, fewest] = [0, 0];
   let hasHeld = true;

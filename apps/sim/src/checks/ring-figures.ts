@@ -72,6 +72,8 @@ function quorumOf({ spec }: SimNode, nodes: readonly SimNode[]): number {
 
 /** The healthy owners of a key, or the error code when the ring finds none. */
 function ownersOf(ring: Ring, key: number): { readonly healthy: number; readonly owners: string } {
+  // Every ring is empty during a cold start, and an error with its stack trace costs more than a lookup.
+  if (ring.instances.length === 0) return { healthy: 0, owners: 'none' };
   try {
     const { instances } = ring.get(key, Write);
     return { healthy: instances.length, owners: instances.map(({ id }) => id).join(' ') };
