@@ -132,7 +132,7 @@ test('a codec that is added late pulls the full state only of a member that has 
   await cluster.runtime.runFor(1000);
   const bytesOf = async ({ kv }) => {
     const before = cluster.network.totalTraffic().streamBytes;
-    await cluster.runtime.settle(kv.addCodec(late));
+    await cluster.runtime.settle(portOf(kv).addCodec(late));
     return cluster.network.totalTraffic().streamBytes - before;
   };
   expect(await bytesOf(a)).toBeLessThan(LONG.length);
