@@ -168,6 +168,18 @@ describe('compression, G-61 G-62', () => {
     },
   );
 
+  test.each([
+    [1, '00'],
+    [2, '01'],
+  ])('broadcasts on a ping to a member of lowest version %i get algorithm %s', (pMin, code) => {
+    const config = { gossipNodes: 0, probeIntervalMs: 1000, compression: true };
+    const delegate = { ...CHATTY, broadcasts: () => [new Uint8Array(500)] };
+    const harness = new Harness({ config, delegates: { delegate } });
+    harness.receive(alive('b', 1, { versions: Uint8Array.of(pMin, 5, 2, 0, 0, 0) }));
+    harness.advance(2000);
+    expect(toHex(harness.sent()[0]?.bytes ?? new Uint8Array(0))).toContain(`0982a4416c676f${code}`);
+  });
+
   test('uses the configured algorithm for gossip', () => {
     const config = {
       gossipIntervalMs: 1,

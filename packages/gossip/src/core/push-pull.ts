@@ -169,8 +169,9 @@ export class PushPuller {
   }
 
   /**
-   * Makes up for a round whose peers cannot hold the application's state, with push/pulls among the members that can.
-   * Their interval does not grow with the cluster, most of which may be other members. G-93
+   * Called after a scheduled push/pull in which no peer could hold the application's state, as Go members cannot hold
+   * plain values. Until the next scheduled one, this starts a push/pull with a member that can, once every configured
+   * interval. That interval is not scaled with the size of the cluster, because few of its members may take part. G-93
    */
   #substitute(now: number, until: number, allows: (entry: MemberEntry) => boolean): void {
     const { config, members, timers, isFailing, emit } = this.#context;
