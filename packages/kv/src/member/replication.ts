@@ -10,7 +10,7 @@ import type { KvStore } from '../store/store.ts';
 import { inTurns } from '../store/turns.ts';
 import { Unconfirmed } from '../store/unconfirmed.ts';
 import { decodeDigestMessage, encodeDigestMessage, isSyncMessage } from '../sync/messages.ts';
-import { holdsValues } from '../sync/protocol.ts';
+import { holdsValues, namesNewcomers } from '../sync/protocol.ts';
 import type { Lifecycle } from './lifecycle.ts';
 
 const DEFAULT_TIMEOUT_MS = 10_000;
@@ -130,18 +130,22 @@ export class Replication {
       const state = memberlist.member(name)?.state;
       return state === 'alive' || state === 'suspect';
     };
+    const confirms = async (state: Uint8Array): Promise<boolean> =>
+      (await inTurns(runtime, unconfirmed.confirm(state, runtime.clock.unixMs()))) === 0;
     const isShown = async (): Promise<boolean> => {
       const answer = await gossipPortOf(memberlist).pullState(peer, { request });
       // A member that is still joining answers with nothing.
       if (!isSyncMessage(answer)) return false;
       const { pairs, newcomers } = decodeDigestMessage(answer);
       // A newcomer may have copied the peer's values before this write, so the wait must not end before it is known here.
-      if (!newcomers.every(isKnown)) return false;
-      return (await inTurns(runtime, unconfirmed.confirm(pairs, runtime.clock.unixMs()))) === 0;
+      return newcomers.every(isKnown) && (await confirms(pairs));
     };
     try {
-      // A peer can answer before it has merged the push: a busy one does, and release 0.12.0 always.
-      return (await isShown()) || (await isShown());
+      // A busy peer can answer before it has merged the push.
+      if (namesNewcomers(peer)) return (await isShown()) || (await isShown());
+      // The proof is then the peer's full state, whose member list makes its newcomers known here.
+      await memberlist.pullState(peer, { request });
+      return await confirms(await memberlist.pullState(peer));
     } catch (err) {
       runtime.log.debug({ member: peer.name, err }, 'a member has not confirmed a write');
       // Nobody reads at an address that refuses connections, and a new process there copies the values when it joins.
