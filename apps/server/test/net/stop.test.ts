@@ -29,6 +29,15 @@ async function slowWrite(url: string) {
   return async () => (await once(sent.end('1'), 'response'))[0].resume();
 }
 
+test('a lone server shows no changed option that nobody set, and loses nothing by leaving', async () => {
+  await using server = await start();
+  const diff = await (await fetch(`${server.url}/config?mode=diff`)).text();
+  expect(diff).toContain('bind_port: 0');
+  expect(diff).not.toContain('compression_algorithm');
+  await server.member.kv.ephemeral({ ttlMs: 60_000 }).set('k', 1);
+  expect(await server.leave()).toEqual({ mayHaveLostData: false });
+});
+
 test('a stop fails /ready first, and answers the requests that still come', async () => {
   await using server = await start();
   const finish = await slowWrite(server.url);

@@ -29,6 +29,7 @@ test.each([
     await cluster.settle(write(cluster, node));
     await cluster.settle(node.kv.shutdown());
     expect(cluster.log.lines.some(({ message }) => message.includes('may be lost'))).toBe(warns);
+    await expect(node.kv.leave({ strict: true })).rejects.toHaveProperty('mayLoseData', warns);
   },
 );
 

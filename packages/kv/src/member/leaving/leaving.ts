@@ -66,7 +66,8 @@ export async function leaveCluster(
   // No warning if this was the cluster's last member, since the store is expected to end with it.
   if (err !== undefined && (hasPeers || parts.mayBePartitioned())) {
     const fields = { keys: err.keys.length, reason: err.message };
-    if (err.keys.some((key) => hasData(parts, key)))
+    err.mayLoseData = err.keys.some((key) => hasData(parts, key));
+    if (err.mayLoseData)
       log.warn(fields, 'values may be lost: they could not be handed over before leaving');
     else if (parts.values.hasFile)
       log.info(fields, 'no peer has confirmed the last changes: keep the values file');
