@@ -1,5 +1,5 @@
 import { joinPairs } from '../codecs/full-state.ts';
-import { batchesOf, isLarge, namesOf, PART_BYTES } from '../codecs/items.ts';
+import { batchesOf, hasManyChanges, isLarge, namesOf, PART_BYTES } from '../codecs/items.ts';
 import type { CodecRegistry } from '../codecs/registry.ts';
 import type { KvMetrics } from '../metrics.ts';
 import type { Budgets } from './budgets.ts';
@@ -119,7 +119,7 @@ export class States {
   /** Whether the changes fit in one part, and no item has gone without a trace. */
   #hasChangedLittle(entry: Entry, earlier: Entry): boolean {
     const { items } = this.#store.codecs.get(entry.codecId);
-    if (items === undefined) return false;
+    if (!items?.table || hasManyChanges(items.table, entry.value, earlier.value)) return false;
     const changes = batchesOf(items, entry.value, this.#namesOf(entry, earlier), PART_BYTES);
     const isHeld = (name: string): boolean => items.bytesOf(entry.value, name) > 0;
     return (
