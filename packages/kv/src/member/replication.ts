@@ -144,8 +144,8 @@ export class Replication {
       // A busy peer can answer before it has merged the push.
       if (namesNewcomers(peer)) return (await isShown()) || (await isShown());
       // The proof is then the peer's full state, whose member list makes its newcomers known here.
-      await memberlist.pullState(peer, { request });
-      return await confirms(await memberlist.pullState(peer));
+      await gossipPortOf(memberlist).pullState(peer, { request });
+      return await confirms(await gossipPortOf(memberlist).pullState(peer));
     } catch (err) {
       runtime.log.debug({ member: peer.name, err }, 'a member has not confirmed a write');
       // Nobody reads at an address that refuses connections, and a new process there copies the values when it joins.
