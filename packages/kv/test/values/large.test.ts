@@ -199,3 +199,24 @@ test('many ephemeral values are renewed a few thousand at a time, and none lapse
   await cluster.runtime.runFor(1_000_000);
   expect([most, (await kv.ephemeral().list()).length]).toEqual([2000, 5000]);
 });
+
+test('a default survives the return of the deleted value that its key had before', async () => {
+  const more = { tombstoneHorizon: { of: (_value, nowUnixMs) => nowUnixMs } };
+  const { cluster, first } = await filled(more);
+  const away = { more: { ...more, valuesFile: memoryFile() } };
+  const [second] = await cluster.startMany(1, away);
+  await cluster.settle(second.kv.shutdown());
+  const values = first.kv.values();
+  await values.delete('k1');
+  await cluster.runtime.runFor(400_000);
+  // A write drops the expired tombstone.
+  await values.set('other', 1);
+  await values.setDefault('k1', 'default');
+  await cluster.runtime.runFor(5000);
+  const [back] = await cluster.startMany(1, away);
+  await cluster.runtime.runFor(60_000);
+  expect([await values.get('k1'), await back.kv.values().get('k1')]).toEqual([
+    'default',
+    'default',
+  ]);
+});
