@@ -138,3 +138,12 @@ test('the wait ends when a silent member is declared dead, even in the middle of
   }
   expect(await cluster.settle(writes.at(-1))).toBeUndefined();
 });
+
+test('a default that is written before the join waits for the members that the join finds', async () => {
+  const { cluster, nodes } = await started(1);
+  const partition = cluster.network.partition(['10.0.0.1'], ['10.0.0.2']);
+  const late = await cluster.start({ config: { join: [`10.0.0.1:${PORT}`] } });
+  cluster.runtime.timers.after(3000, () => partition[Symbol.dispose]());
+  await cluster.settle(late.kv.values().setDefault('k', 1, WAIT));
+  expect(await nodes[0].kv.values().get('k')).toBe(1);
+});
