@@ -41,12 +41,12 @@ export class Announcer implements Disposable {
     this.#channel = channel;
   }
 
-  /** Returns whether it sends the message. */
-  announce(message: Uint8Array): boolean {
+  /** Returns whether it sends the message. @param peers Default: all that understand sync packets. */
+  announce(message: Uint8Array, peers: readonly Member[] = this.#peers.capable): boolean {
     this.#expire();
     if (message.length > MAX_BYTES || this.#recent.length >= MAX_RECENT) return false;
     this.#recent.push({ message, at: this.#runtime.clock.now() });
-    for (const peer of this.#peers.capable) this.#unsent.push([peer, message]);
+    for (const peer of peers) this.#unsent.push([peer, message]);
     if (this.#nextTurn === undefined) this.#sendSome();
     return true;
   }

@@ -1,4 +1,4 @@
-import type { GossipConfig, Member } from '@ml/gossip';
+import type { GossipConfig } from '@ml/gossip';
 import type { Runtime } from '@ml/runtime';
 import { Announcer } from './announcer.ts';
 import type { SyncChannel } from './channel.ts';
@@ -15,8 +15,9 @@ interface BlindRelaysOptions {
 }
 
 /**
- * During an upgrade, sends this member's writes straight to the members of release 0.12.0. Those relay to random
- * members, so among many Go members a broadcast dies out before it has reached them all. K-89
+ * Among many Go members, sends this member's writes straight to the holders that gossip may miss. K-89
+ * - Members of release 0.12.0 relay to random members, so a broadcast dies out before it has reached them all.
+ * - A holder that lacks a program's own codec drops its values, and no member announces its codecs.
  */
 export class BlindRelays implements Disposable {
   readonly #parts: SyncParts;
@@ -28,22 +29,21 @@ export class BlindRelays implements Disposable {
   constructor({ runtime, gossip }: BlindRelaysOptions, parts: SyncParts, channel: SyncChannel) {
     this.#parts = parts;
     this.#peers = new SyncPeers(runtime, parts);
-    this.#announcer = new Announcer(runtime, this, channel);
+    this.#announcer = new Announcer(runtime, this.#peers, channel);
     this.#hasZones = gossip.zoneRouting !== undefined;
   }
 
-  /** The members that get the writes. */
-  get capable(): readonly Member[] {
+  /**
+   * Call it with each message of this member's own writes that only some members relay.
+   * @param isBuiltIn whether every holder has the message's codec
+   */
+  send(message: Uint8Array, isBuiltIn: boolean): void {
     const { capable } = this.#peers;
-    if (this.#hasZones || !capable.some(relaysBlindly)) return [];
+    if (this.#hasZones || (isBuiltIn && !capable.some(relaysBlindly))) return;
     const holders = capable.filter(holdsValues);
     const others = (this.#parts.memberlist?.memberCount ?? 1) - 1;
-    return holders.length > ENOUGH_HOLDERS * others ? [] : holders.filter(relaysBlindly);
-  }
-
-  /** Call it with each message of this member's own writes that only some members relay. */
-  send(message: Uint8Array): void {
-    if (this.capable.length > 0) this.#announcer.announce(message);
+    if (holders.length > ENOUGH_HOLDERS * others) return;
+    this.#announcer.announce(message, isBuiltIn ? holders.filter(relaysBlindly) : holders);
   }
 
   /** Call it when a member has come or gone. */

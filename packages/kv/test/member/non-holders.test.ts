@@ -1,6 +1,7 @@
 import { createMemberlist, gossipPresets } from '@ml/gossip';
 import { expect, test } from 'vitest';
-import { PORT, put, seen, TestCluster } from '../support/cluster.ts';
+import { jsonLww, LwwMap } from '../../src/index.ts';
+import { mapCodec, PORT, put, seen, TestCluster } from '../support/cluster.ts';
 
 /** Three stores among 30 members that gossip as Go members do, and drop all values. */
 async function storesAmongGo() {
@@ -108,3 +109,19 @@ test.each([
     }
   },
 );
+
+test('among Go members, a write of an own codec arrives although most stores lack that codec', async () => {
+  const { cluster } = await storesAmongGo();
+  const codec = jsonLww('rare');
+  await cluster.startMany(12);
+  const pair = await cluster.startMany(2, { codecs: [codec, mapCodec] });
+  await cluster.runtime.runFor(10_000);
+  const [one, other] = pair.map(({ kv }) => kv.client(codec));
+  for (let round = 1; round <= 10; round++) {
+    const [from, to] = round % 2 === 0 ? [one, other] : [other, one];
+    const now = cluster.runtime.clock.unixMs();
+    await from.cas('rare', (map = new LwwMap()) => map.set('round', round, now));
+    await cluster.runtime.runFor(2000);
+    expect((await to.get('rare'))?.get('round')).toBe(round);
+  }
+});
