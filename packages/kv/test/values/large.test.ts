@@ -126,6 +126,8 @@ test('a file in parts opens whole, and is damaged if it is cut anywhere', async 
   expect(lines.length).toBeGreaterThan(8);
   for (const cut of [`${lines.slice(0, -2).join('\n')}\n`, text.slice(0, -20)])
     expect(() => parseValuesFile(cut, { path: 'f' })).toThrow('is damaged');
+  const edited = parseValuesFile(text.replaceAll('\n', ' \r\n'), { path: 'f' });
+  expect(edited.values.entries()).toHaveLength(COUNT - 1);
   const { kv } = await cluster.start({ more: { valuesFile } });
   expect(await kv.values().list()).toHaveLength(COUNT - 1);
   await kv.values().setDefault('k0', 1);
