@@ -59,6 +59,8 @@ const CHART_KEYS = [
 /** Whether these are the values of a chart. Those that set only the pods have no block of the product's name. */
 export function isHelmValues(text: string): boolean {
   const [values] = looseDocuments(text);
+  // The `spec` of a Kubernetes object has such keys too.
+  if (isRecord(values) && 'apiVersion' in values && 'kind' in values) return false;
   const blocks = [values, ...Object.values(isRecord(values) ? values : {})].filter(isRecord);
   const hasChartKey = blocks.some((block) => CHART_KEYS.some((key) => key in block));
   return hasChartKey || chartOf(text) !== undefined;

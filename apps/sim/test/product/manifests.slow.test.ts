@@ -46,6 +46,14 @@ describe('ml-sim init on manifests', () => {
     expect(outcome.out).not.toContain('SECRET');
   });
 
+  test('does not take the manifests of another program for Helm values', async () => {
+    const spec = { replicas: 2, template: { spec: { containers: [{ image: 'nginx' }] } } };
+    const metadata = { name: 'web' };
+    const text = rendered([{ apiVersion: 'apps/v1', kind: 'Deployment', metadata, spec }]);
+    expect((await init(text)).err).toContain('add --product');
+    expect(groupsOf(await init(text, '--product', 'pyroscope'))).toContain('3 ingester');
+  });
+
   test('takes each flag from the workloads that act on it, and rolls out as the rollout operator does', async () => {
     const { config, timeline } = parse((await init(rendered(CHARTS.Loki))).out);
     expect(config.ingester.lifecycler).toEqual({
