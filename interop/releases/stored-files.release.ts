@@ -1,4 +1,4 @@
-import { copyFileSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { copyFileSync, globSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { readScenario } from '@ml/sim';
 import { beforeAll, describe, expect, test } from 'vitest';
@@ -92,8 +92,10 @@ describe.each(RELEASES)('files written by %s', (commit) => {
   });
 
   test('Lifeguard results give the same figures', () => {
-    const folder = commit === '00260a4' || commit === 'f3c18ef' ? 'docs' : 'bench/results';
-    const [stored = ''] = filesIn(join(release, folder), 'lifeguard.jsonl');
+    // A release that has published no sweep has a sample among its tests.
+    const [stored = ''] = ['docs', 'bench/results', 'apps/sim/test/stored'].flatMap((folder) =>
+      globSync(join(release, folder, 'lifeguard.jsonl')),
+    );
     const file = join(scratchFolder(), 'results.jsonl');
     copyFileSync(stored, file);
     const figuresOn = (checkout: string) => {

@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../scenario.schema.json
 description: >-
-  Random servers write small values, and the others see them in time. bench/results/reality.md compares this with real
+  Random servers write small values, and the others see them in time. interop/stress/reality compares this with real
   processes.
 pain: Nobody can say how long a change takes to reach all nodes.
 nodes: 5

@@ -1,6 +1,6 @@
 import { FILE_VERSIONS } from '../file-version.ts';
 import { ms, seconds } from '../format.ts';
-import { adviceText, DSKIT_ERROR, type Evidence } from '../studies/advise/advice-text.ts';
+import { adviceText, type Evidence } from '../studies/advise/advice-text.ts';
 import {
   choose,
   failures,
@@ -70,10 +70,10 @@ export const adviseCommand: Command = {
   },
 };
 
-/** The largest cluster in bench/results/advise.md. */
-const VALIDATED_NODES = 100;
+/** The largest cluster at which a test compares the model with the full simulator. */
+const VALIDATED_NODES = 20;
 const ML_SERVER_CAVEAT =
-  'note: for ml-server only the heartbeat age matches the full simulator; p99 can be a third too low, and p50 more';
+  'note: for ml-server only the heartbeat age matches the full simulator; p50 and p99 can be too low';
 
 /** What the advice rests on. */
 function basisText(
@@ -96,8 +96,8 @@ function basisText(
     `current: ${flagsOf(current).join(' ')}`,
     `budget: ${budget}`,
     `runs: ${plan.settings.length} settings, ${plan.seeds} seed${plan.seeds === 1 ? '' : 's'} each${finalists}, ${seconds(plan.durationMs)} of gossip in each`,
-    `model: these figures come from a model of a healthy cluster with enough CPU. It was compared with the full simulator up to ${VALIDATED_NODES} members${nodes > VALIDATED_NODES ? `; at ${nodes} it extrapolates` : ''}`,
-    `accuracy: ${DSKIT_ERROR}`,
+    `model: these figures come from a model of a healthy cluster with enough CPU. Tests compare it with the full simulator up to ${VALIDATED_NODES} members${nodes > VALIDATED_NODES ? `; at ${nodes} it extrapolates` : ''}`,
+    'accuracy: a missed heartbeat doubles the age, and the model can predict one where dskit misses none',
     ...(grafana ? [] : [ML_SERVER_CAVEAT]),
     ...notes.map((note) => `note: ${note}`),
   ];

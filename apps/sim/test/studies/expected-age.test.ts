@@ -1,6 +1,4 @@
-import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { DSKIT_ERROR } from '../../src/studies/advise/advice-text.ts';
 import { expectedOldestMs } from '../../src/studies/advise/expected-age.ts';
 import { DEFAULT_SETTINGS, settingsWith, valuesOf } from '../../src/studies/advise/knobs.ts';
 import { missProbability } from '../../src/studies/advise/miss-probability.ts';
@@ -60,15 +58,4 @@ test('a cluster of 9 has fewer retransmissions than one of 10, and so misses two
 
 test('a setting that misses no heartbeat is not failed for the misses of a smaller cluster', () => {
   expect([ageOf(99, 15_000, 6), ageOf(300, 15_000, 6)]).toEqual([30_000, 15_000]);
-});
-
-test('the stated errors against dskit are those that were measured', () => {
-  const page = readFileSync(
-    new URL('../../../../bench/results/advise.md', import.meta.url),
-    'utf8',
-  );
-  const [row = ''] = /^\| 50 \|.*/m.exec(page) ?? [];
-  const errors = (text: string) => text.match(/[+−]\d+ %/g);
-  expect(errors(row)).toHaveLength(3);
-  expect(errors(DSKIT_ERROR)).toEqual(errors(row));
 });

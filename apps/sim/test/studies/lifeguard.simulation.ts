@@ -4,7 +4,7 @@ import { type LifeguardResult, ratio, summarize } from '../../src/studies/lifegu
 import { lifeguardPlot } from '../../src/studies/lifeguard/plot.ts';
 import { lifeguardReport } from '../../src/studies/lifeguard/report.ts';
 
-/** A corner of the sweep, with fewer members and a shorter time than bench/results/lifeguard.md has. */
+/** A corner of the sweep, with fewer members and a shorter time than `ml-sim lifeguard` runs. */
 async function run(detector: Detector): Promise<LifeguardResult> {
   const cell = { detector, concurrent: 4, durationMs: 32_768, intervalMs: 64, seed: 1 };
   const scale = { members: 48, anomaliesMs: 60_000, settleMs: 20_000 };

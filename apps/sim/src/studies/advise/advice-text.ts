@@ -19,10 +19,6 @@ import { pasteLines, savingsText, type Target } from './target.ts';
 /** From this traffic of each node on, the advice says how to save some, even without a budget. */
 const HIGH_BYTES_S = 100_000;
 
-/** As in bench/results/advise.md. */
-export const DSKIT_ERROR: string =
-  'against real dskit at 50 members, the model was off by −6 % in p50, −5 % in p99 and +1 % in the oldest heartbeat. That was one run: a missed heartbeat doubles the age, and dskit misses one only in some runs';
-
 const OVERFLOW =
   'members drop gossip, because a send queue is full or all connections are busy with slow or lossy peers. The figures include that loss; a longer gossip interval or fewer gossip nodes reduce it';
 const NOT_MODELLED =

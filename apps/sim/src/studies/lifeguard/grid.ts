@@ -16,7 +16,7 @@ export interface LifeguardGrid {
   readonly seeds: readonly number[];
 }
 
-/** The grid of bench/results/lifeguard.md. */
+/** The grid that `ml-sim lifeguard` runs. */
 export const LIFEGUARD_GRID: LifeguardGrid = {
   detectors: DETECTORS,
   concurrent: [1, 4, 8, 16, 32],

@@ -2,7 +2,7 @@ import { ladderSvg } from '../../report/chart.ts';
 import { LIFEGUARD_GRID, type LifeguardResult, summarize } from './grid.ts';
 import { comparable, NAMES } from './report.ts';
 
-/** The picture bench/results/images/lifeguard.svg: false positives by the number of slow members. */
+/** The picture of the report: false positives by the number of slow members. */
 export function lifeguardPlot(all: readonly LifeguardResult[]): string {
   const results = comparable(all);
   const { concurrent: steps } = LIFEGUARD_GRID;

@@ -7,7 +7,7 @@ import {
   summarize,
 } from './grid.ts';
 
-/** The page bench/results/lifeguard.md. `wanted`: the number of runs in the whole grid. */
+/** The report of `ml-sim lifeguard`. `wanted`: the number of runs in the whole grid. */
 export function lifeguardReport(results: readonly LifeguardResult[], wanted: number): string {
   const complete = comparable(results);
   return [
