@@ -1,6 +1,8 @@
 /**
  * How late writes arrive in a simulated cluster under a steady rate, with and without loss:
- * `node bench/writes/simulated.ts [--members 30] [--rate 1000] [--seconds 120] [--loss 0.05]`. Needs a build.
+ * `node bench/writes/simulated.ts [--members 30] [--rate 1000] [--seconds 120] [--loss 0.05] [--snappy]`. Needs a build.
+ * Simulated members compress with LZW, which takes about half of the run's CPU time. `--snappy` compresses as real
+ * members do among themselves.
  */
 import { parseArgs } from 'node:util';
 import { createMemberlistKv, type Values } from '@ml/kv';
@@ -12,7 +14,13 @@ import { keyOf, VALUES, valueAt } from './data.ts';
 
 const NUMBER = { type: 'string' } as const;
 const { values: flags } = parseArgs({
-  options: { members: NUMBER, rate: NUMBER, seconds: NUMBER, loss: NUMBER },
+  options: {
+    members: NUMBER,
+    rate: NUMBER,
+    seconds: NUMBER,
+    loss: NUMBER,
+    snappy: { type: 'boolean' },
+  },
 });
 const MEMBERS = Number(flags.members ?? sized(30, 3));
 const RATE = Number(flags.rate ?? sized(1000, 10));
@@ -51,6 +59,7 @@ async function measure(loss: number): Promise<Figure[]> {
         runtime: time.node(`member-${at}`),
         transport: network.transport({ host: `10.0.${at >> 8}.${at & 255}`, port: 7946 }),
         join: at === 1 ? [] : ['10.0.0.1'],
+        ...(flags.snappy && { gossip: { compressionAlgorithm: 'snappy' } }),
       }),
     );
     await time.settle(kv.ready());
@@ -107,7 +116,7 @@ writeFigures(
   'writes-simulated',
   {
     title: 'Steady writes in a simulated cluster',
-    command: `node bench/writes/simulated.ts --members ${MEMBERS} --rate ${RATE} --seconds ${SECONDS}${flags.loss === undefined ? '' : ` --loss ${flags.loss}`}`,
+    command: `node bench/writes/simulated.ts --members ${MEMBERS} --rate ${RATE} --seconds ${SECONDS}${flags.loss === undefined ? '' : ` --loss ${flags.loss}`}${flags.snappy ? ' --snappy' : ''}`,
     notes: [
       `Members with default options take turns at writes of 200 bytes, to ${VALUES} keys, in virtual time and without a CPU limit. Every seventh write is followed, with a check each ${CHECK_MS} ms.`,
     ],

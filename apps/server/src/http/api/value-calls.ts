@@ -1,6 +1,6 @@
 /** What the routes of plain and of ephemeral values do alike: versions, conditional writes and event streams. */
 import { PassThrough, pipeline } from 'node:stream';
-import type { MemberlistKv, Values, ValueWriteOptions } from '@ml/kv';
+import type { MemberlistKv, Values } from '@ml/kv';
 import type { FastifyReply } from 'fastify';
 import * as z from 'zod';
 import { type JsonValue, valueEventSchemas } from '../../contract/schema/values.ts';
@@ -66,16 +66,6 @@ export function replacing(
   const done = (last.get(key) ?? Promise.resolve()).then(checked, checked);
   conditionalWrites.set(kv, last.set(key, done));
   return done.catch(refuse).finally(() => last.get(key) === done && last.delete(key));
-}
-
-/** The deletes overlap, and so share a sync of the file and an exchange with each member. */
-export async function deleteAll(
-  values: Values,
-  keys: readonly string[],
-  options: ValueWriteOptions,
-): Promise<{ readonly deleted: number }> {
-  const existed = await Promise.all(keys.map((key) => values.delete(key, options))).catch(refuse);
-  return { deleted: existed.filter(Boolean).length };
 }
 
 /** Answers with the changes of the values that have a prefix. */

@@ -28,7 +28,6 @@ import {
 import { type Endpoint, endpoint } from '../endpoint.ts';
 import {
   answerValue,
-  deleteAll,
   replaceQuery,
   replacing,
   streamValues,
@@ -132,9 +131,12 @@ const deleteMany = endpoint({
   summary: 'Deletes the ephemeral values of these keys. If one delete is refused, the others stay',
   body: keysBatchSchema,
   answer: deletedSchema,
-  run: ({ context, body, query }) => {
+  run: async ({ context, body, query }) => {
     refuseObserver(context);
-    return deleteAll(storeOf(context).ephemeral(), body, replicasOf(query));
+    const values = storeOf(context).ephemeral();
+    // The deletes overlap, and so share an exchange with each member.
+    const deletes = body.map((key) => values.delete(key, replicasOf(query)));
+    return { deleted: (await Promise.all(deletes).catch(refuse)).filter(Boolean).length };
   },
 });
 
