@@ -21,7 +21,6 @@ const options = {
   codecs: [codec],
   gossip,
   log: false,
-  perKeyQueueSize: 100_000,
 } as const;
 
 const first = await joinKv(options);

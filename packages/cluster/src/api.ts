@@ -17,6 +17,9 @@ import type { ShutdownOptions } from './shutdown/shutdown.ts';
  *
  * A message can hold JSON values, bytes (which arrive as a `Buffer`) and dates, up to 16 MiB. `toJSON` is applied; a `Map`,
  * a `Set` or an `Error` is refused. The receiver gets a copy, even if it is this member.
+ *
+ * At the end of an `await using` block, the member leaves within 2 seconds, and closes. A service should call
+ * {@link Cluster.shutdown}, which gives its jobs and its data more time.
  */
 export interface Cluster extends AsyncDisposable {
   /** This member, as the others see it. */

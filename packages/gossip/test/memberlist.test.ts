@@ -396,3 +396,15 @@ test('silent addresses do not hold up the join of a living one', async () => {
   expect(joiner.memberlist.member('seed')?.state).toBe('alive');
   expect(await cluster.settled(joining)).toBe(1);
 });
+
+test('await using tells the others that the member leaves, without a wait', async () => {
+  await using cluster = new Cluster();
+  const [goes, ...others] = await cluster.grow(5);
+  await cluster.runFor(10_000);
+  {
+    await using _member = goes.memberlist;
+  }
+  expect(goes.memberlist.closed.aborted).toBe(true);
+  await cluster.runFor(20);
+  expect(others.map((node) => stateOf(node, goes.name))).toEqual(Array(4).fill('left'));
+});

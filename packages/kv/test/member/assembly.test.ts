@@ -97,3 +97,44 @@ test.for([
   const warnings = cluster.log.lines.filter(({ level }) => level === 'warn');
   expect(warnings.map(({ message }) => message).join()).toMatch(warning);
 });
+
+test('await using leaves, and advances virtual time that stands still', async () => {
+  const { cluster, start } = world();
+  const stays = await start();
+  const names = [];
+  {
+    await using a = await start({ join: ['10.0.0.1'] });
+    await using b = await start({ join: ['10.0.0.1'] });
+    names.push(a.name, b.name);
+    await cluster.settle(Promise.all([a.ready(), b.ready()]));
+    await a.values().set('last', 1);
+  }
+  await cluster.runtime.runFor(10);
+  expect(names.map((name) => stays.memberlist.member(name).state)).toEqual(['left', 'left']);
+  expect(await stays.values().get('last')).toBe(1);
+});
+
+test.for(['together', 'in settle()', 'in a partition', 'after a crash'])(
+  'stores can be disposed %s',
+  async (how) => {
+    const { cluster, start } = world();
+    const stores = [
+      await start(),
+      await start({ join: ['10.0.0.1'] }),
+      await start({ join: ['10.0.0.1'] }),
+    ];
+    await cluster.runtime.runFor(30_000);
+    const [stays, ...going] = stores;
+    for (const kv of going) await kv.values().set(kv.name, 1);
+    if (how === 'in a partition')
+      cluster.network.partition(['10.0.0.1'], ['10.0.0.2'], ['10.0.0.3']);
+    if (how === 'after a crash') for (const kv of going) kv.runtime.crash();
+    const startedAt = cluster.runtime.now;
+    const disposals = Promise.all(going.map((kv) => kv[Symbol.asyncDispose]()));
+    await (how === 'in settle()' ? cluster.settle(disposals) : disposals);
+    expect(cluster.runtime.now - startedAt).toBeLessThan(2000);
+    expect(going.map((kv) => kv.state.type)).toEqual(['terminated', 'terminated']);
+    await cluster.runtime.runFor(10);
+    if (how === 'together' || how === 'in settle()') expect(stays.memberlist.memberCount).toBe(1);
+  },
+);
