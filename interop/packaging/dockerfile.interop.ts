@@ -30,6 +30,7 @@ test('the steps of the Dockerfile make a server and a simulator that run without
       ...process.env,
       ML_BUILD_REVISION: 'abc',
       npm_config_prefer_offline: 'true',
+      pnpm_config_prefer_offline: 'true',
       // What was built from the same sources is taken from there.
       TURBO_CACHE_DIR: join(REPOSITORY_DIR, '.turbo/cache'),
     };

@@ -26,6 +26,7 @@ const ENV = {
   // pnpm's launchers set it, which would let the checkout's modules stand in for missing ones.
   NODE_PATH: undefined,
   npm_config_prefer_offline: 'true',
+  pnpm_config_prefer_offline: 'true',
   npm_config_audit: 'false',
   // An install from git builds the same sources as the checkout has built.
   TURBO_CACHE_DIR: join(REPOSITORY_DIR, '.turbo/cache'),

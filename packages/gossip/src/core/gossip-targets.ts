@@ -16,6 +16,13 @@ const MAX_DIALLED = 10;
 
 type Filter = (entry: MemberEntry) => boolean;
 
+interface ReliableTargets {
+  /** The members whose packets count towards the retransmit limit. */
+  readonly counted: readonly MemberEntry[];
+  /** Members that get the round's messages too. */
+  readonly added?: readonly MemberEntry[];
+}
+
 /** Chooses the members that get the packets of a gossip round. */
 export class GossipTargets {
   readonly #context: CoreContext;
@@ -139,33 +146,32 @@ export class GossipTargets {
    * 3. As 1 and then 2, but in any state that still gets gossip, such as suspect.
    * 4. All of `targets`.
    *
-   * Failing packets do count if only the members of {@link lastReachable} are left, who all get a new broadcast in its
+   * Failing packets do count if only the members of `#lastReachable()` are left, who all get a new broadcast in its
    * first round. Otherwise those few would get every retransmission of every member, because a member that accepts no
    * connections may still be able to send. G-83
    * @param hasUnsent whether this is the first round of some broadcast
    */
-  mostReliable(
-    now: number,
-    targets: readonly MemberEntry[],
-    hasUnsent: boolean,
-  ): readonly MemberEntry[] {
+  mostReliable(now: number, targets: readonly MemberEntry[], hasUnsent: boolean): ReliableTargets {
     const { config, members } = this.#context;
     const takesPackets: Filter = (entry) => this.#takesPackets(entry);
     const isAlive: Filter = (entry) => entry.state === 'alive' && takesPackets(entry);
-    if (!config.newsAtOnce || targets.every(isAlive)) return targets;
-    const [last] = this.lastReachable();
-    if (last !== undefined)
-      return hasUnsent ? [last, ...targets.filter((entry) => !takesPackets(entry))] : targets;
+    if (!config.newsAtOnce || targets.every(isAlive)) return { counted: targets };
+    const added = this.#lastReachable();
+    const [last] = added;
+    if (last !== undefined) {
+      if (!hasUnsent) return { counted: targets };
+      return { counted: [last, ...targets.filter((entry) => !takesPackets(entry))], added };
+    }
     for (const counts of [isAlive, takesPackets]) {
       const chosen = targets.filter(counts);
-      if (chosen.length > 0) return chosen;
+      if (chosen.length > 0) return { counted: chosen };
       const other = members.sample(
         1,
         (entry) => counts(entry) && this.#allows(entry) && this.#listens(now, entry),
       );
-      if (other.length > 0) return other;
+      if (other.length > 0) return { counted: other };
     }
-    return targets;
+    return { counted: targets };
   }
 
   /**
@@ -208,7 +214,7 @@ export class GossipTargets {
    * All live members that take packets, if there are at most `gossipNodes` of them, and packets fail to more members
    * than that. Otherwise empty.
    */
-  lastReachable(): readonly MemberEntry[] {
+  #lastReachable(): readonly MemberEntry[] {
     const { config, members } = this.#context;
     const reachable: MemberEntry[] = [];
     let failing = 0;

@@ -198,11 +198,12 @@ export class Gossiper {
     if (hasUnsent) this.#application = 'retransmits';
     const targets = this.#targets.choose(now, isUrgent ? BURST_NEIGHBOURS : Number(hasUnsent));
     const hasNews = !hasBurst && this.#application === 'retransmits';
-    const counted = hasNews ? this.#targets.mostReliable(now, targets, hasUnsent) : targets;
+    const reliable = hasNews ? this.#targets.mostReliable(now, targets, hasUnsent) : undefined;
+    const counted = reliable?.counted ?? targets;
     const wide = hasNews && this.#hasOwnNews ? this.#targets.widened(targets) : targets;
     const all = [
       ...wide,
-      ...(hasUnsent && counted !== targets ? this.#targets.lastReachable() : []),
+      ...(reliable?.added ?? []),
       ...this.#targets.substitutes(now, targets, hasUnsent),
     ];
     const others = atOtherAddresses(all, counted);

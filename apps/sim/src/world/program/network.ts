@@ -123,12 +123,15 @@ export class Network {
 
   /** Whether a connection between the two is silent in some direction, and still open. */
   hasSilentConnection(one: string, other: string): boolean {
-    return [...this.#open].some(
-      ([ends, isSilent]) =>
-        ends.includes(one) &&
-        ends.includes(other) &&
-        (isSilent(one, other) || isSilent(other, one)),
-    );
+    if (this.#silences.length === 0) return false;
+    return this.#open
+      .entries()
+      .some(
+        ([ends, isSilent]) =>
+          ends.includes(one) &&
+          ends.includes(other) &&
+          (isSilent(one, other) || isSilent(other, one)),
+      );
   }
 
   /** Silences open connections for good, as when a NAT forgets them. Later ones work. */

@@ -6,7 +6,7 @@ import type { KvStore } from '../../store/store.ts';
 import type { KvState } from '../lifecycle.ts';
 
 /** One key, without its value. */
-export interface KvKeyStatus {
+interface KvKeyStatus {
   readonly key: string;
   /** How many times the key was written on this member, from 1. */
   readonly version: number;
