@@ -17,7 +17,7 @@ async function addProduct(cluster: SimCluster, name: string): Promise<SimMember>
   const product = cluster.add(name, { config: { ring: { mode: 'observer' } } });
   encode.mockRestore();
   // An observer leaves its rings out of its full state, and a product does not.
-  vi.spyOn(product.kv, 'observe').mockReturnValue();
+  vi.spyOn(portOf(product.kv), 'observe').mockReturnValue();
   await cluster.during(product.start());
   await cluster.during(product.kv.ready());
   return product;
