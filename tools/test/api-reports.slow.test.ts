@@ -60,3 +60,11 @@ export interface Options {
   expect(errors).toMatch(/@ml\/store\/node: export this.*interface Options/);
   expect(errors).toMatch(/@ml\/store: a public declaration uses an internal type.*Seeds/);
 });
+
+test('a doc comment that cites the number of a fact fails', () => {
+  const { run } = workspace({
+    'index.d.ts': "export type { Options } from './options.js';",
+    'options.d.ts': OPTIONS.replace('Options.', 'Options. K-63'),
+  });
+  expect(run()).toEqual([1, expect.stringMatching(/take the fact's number out.*K-63/)]);
+});

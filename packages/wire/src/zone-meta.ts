@@ -9,7 +9,7 @@ const VERSION = 1;
 const HEADER_BYTES = 3;
 const ROLE = { member: 1, bridge: 2 } as const;
 
-/** Where a member is, for zone-aware routing. G-60 */
+/** Where a member is, for zone-aware routing. */
 export interface ZoneRouting {
   /** Availability zone, 1 to 16 bytes of UTF-8. Case-sensitive. */
   readonly zone: string;

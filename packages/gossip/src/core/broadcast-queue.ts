@@ -34,7 +34,7 @@ interface Entry {
 /**
  * A transmit-limited queue of messages to piggyback on packets. Each is sent
  * `retransmitFactor × ceil(log10(members + 1))` times. Those sent least often go first; among them longer ones before
- * shorter ones, and newer ones before older ones. G-16
+ * shorter ones, and newer ones before older ones.
  */
 export class BroadcastQueue {
   readonly #retransmitFactor: number;

@@ -22,7 +22,6 @@ const MAX_SHARE_FOR_ONE = 1 / 16;
  * This saves connections among dskit members, where each packet needs a new one. It costs little time, because a paced
  * round sends at once, whereas dskit waits for its next gossip tick: one early packet spreads a change as fast as three
  * later ones. A broadcast is still sent as many times in total, so the chance that it misses a member stays the same.
- * G-80
  */
 export class RelayPacing {
   readonly #context: CoreContext;

@@ -8,7 +8,7 @@ const VERSION_BYTES = 6;
 /**
  * Returns why the message must be ignored, undefined if it is valid. A member needs a name, an IP address, six version
  * bytes with 1 ≤ pMin ≤ pMax, and metadata within the limit. Members without these must not be stored, because we would
- * relay them: some Go members crash on them, others then refuse every push/pull. G-33
+ * relay them: some Go members crash on them, others then refuse every push/pull.
  */
 export function checkMessage(
   message: PacketMessage,

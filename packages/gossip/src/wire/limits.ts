@@ -4,7 +4,7 @@ export interface WireLimits {
   readonly maxNameBytes: number;
   /** Bytes of a member's metadata. Default 512, the limit of the protocol. */
   readonly maxMetaBytes: number;
-  /** Bytes of one packet after decompression. Default 12 MiB, because members compress packets of up to 10 MiB. T-3 */
+  /** Bytes of one packet after decompression. Default 12 MiB, because members compress packets of up to 10 MiB. */
   readonly maxPacketBytes: number;
   /** Messages in one packet. Default 4,096. */
   readonly maxPacketParts: number;
@@ -23,7 +23,7 @@ export interface WireLimits {
   readonly maxUserBytes: number;
 }
 
-/** The limits of newer versions of memberlist. Where memberlist has no limit, the value is our own. G-42 */
+/** The limits of newer versions of memberlist. Where memberlist has no limit, the value is our own. */
 export const DEFAULT_WIRE_LIMITS: WireLimits = {
   maxNameBytes: 1024,
   maxMetaBytes: 512,

@@ -69,7 +69,7 @@ export interface InMemoryKvOptions {
 
 /**
  * A client over values in memory. Unlike a gossiped store it replaces values instead of merging them, and a deleted key
- * is gone at once: a watch gets `undefined`. As the `inmemory` store in dskit. K-52
+ * is gone at once: a watch gets `undefined`. As the `inmemory` store in dskit.
  */
 export function inMemoryKv<T>(codec: Codec<T>, options: InMemoryKvOptions = {}): KvClient<T> {
   checkOptions('inMemoryKv', options, { store: true, watchPrefixBufferSize: true });

@@ -21,7 +21,7 @@ export interface MeteredKvOptions {
 }
 
 /**
- * A client that records the latency of its operations. As the metrics client in dskit. K-41
+ * A client that records the latency of its operations. As the metrics client in dskit.
  *
  * The status code is 200, or 500 after an error. An error with a `statusCode` is counted with that. A CAS that ends with
  * a {@link CasAbortedError} counts as 200. A watch is measured when it ends.

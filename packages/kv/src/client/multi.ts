@@ -26,7 +26,7 @@ export interface MultiKvOptions<T> {
 
 /**
  * A client over two stores, to migrate from one to the other without downtime. Everything goes to the primary store. As
- * the multi client in dskit. K-50
+ * the multi client in dskit.
  */
 export interface MultiKv<T> extends KvClient<T> {
   /** Name of the primary store. */

@@ -21,7 +21,7 @@ export function joinPairs(pairs: readonly Uint8Array[]): Uint8Array {
 
 /** The pairs of a full state. */
 export interface SplitState {
-  /** Views of the state, not copies. If the state is malformed or too long, these are the pairs before the fault. K-10 */
+  /** Views of the state, not copies. If the state is malformed or too long, these are the pairs before the fault. */
   readonly pairs: readonly Uint8Array[];
   /** What is wrong with the state; `undefined` if it is whole. */
   readonly problem: string | undefined;

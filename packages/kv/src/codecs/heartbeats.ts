@@ -10,7 +10,7 @@ export interface Heartbeat {
   readonly timestamp: number;
 }
 
-/** Lets the store gossip only the timestamps of items that are rewritten regularly, as the entries of a ring are. K-81 */
+/** Lets the store gossip only the timestamps of items that are rewritten regularly, as the entries of a ring are. */
 export interface HeartbeatCodec<T> {
   /** The heartbeats of all items except tombstones. */
   of(value: T): readonly Heartbeat[];

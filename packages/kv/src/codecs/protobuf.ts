@@ -28,7 +28,7 @@ export interface ProtobufCodecOptions<T> {
 }
 
 /**
- * A codec that writes protobuf messages and compresses them with snappy. As `codec.NewProtoCodec` in dskit. K-3
+ * A codec that writes protobuf messages and compresses them with snappy. As `codec.NewProtoCodec` in dskit.
  *
  * A value that came from `decode` is relayed as the original message, including the fields that this member's schema
  * lacks. A new value that `merge` builds from parts of two has no original message, so it loses such fields unless your

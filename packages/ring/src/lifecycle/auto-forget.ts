@@ -66,7 +66,7 @@ export interface RecordedAutoForget extends AutoForget {
 /**
  * Forgets instances whose heartbeat has not changed for many heartbeat timeouts. It counts from when it saw the last
  * heartbeat, so clock skew cannot make a live instance look dead. Unlike dskit's auto-forget, it waits for a while when
- * so many are silent that a partition is the likelier cause. Every member of a ring may run it. R-77
+ * so many are silent that a partition is the likelier cause. Every member of a ring may run it.
  * @throws {RingOptionsError} when the options are invalid
  */
 export function createAutoForget(options: AutoForgetOptions): RecordedAutoForget {

@@ -5,7 +5,7 @@ import { nearestIds } from '../model/nearest.ts';
 
 /**
  * Removes an instance from the ring for all members. If it is alive, it returns with its next heartbeat.
- * @throws {UnknownInstanceError} when the ring does not hold it. R-62
+ * @throws {UnknownInstanceError} when the ring does not hold it.
  */
 export async function forgetInstance(
   client: KvClient<RingDesc>,

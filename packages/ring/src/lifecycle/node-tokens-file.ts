@@ -10,7 +10,7 @@ const MAX_FILE_BYTES = 64 * 1024 * 1024;
 
 /**
  * Persists tokens in a file, in dskit's format. The file is written as `<path>.tmp` and then renamed, so that a crash
- * cannot corrupt it. R-19
+ * cannot corrupt it.
  * @throws {TokensStoreError} when the path is empty, or Node runs with `--permission`
  */
 export function tokensFile(path: string): TokensStore {

@@ -19,7 +19,7 @@ export interface TakenTokens {
   has(token: number): boolean;
 }
 
-/** Random tokens. As the random generator of dskit. R-18 */
+/** Random tokens. As the random generator of dskit. */
 export function randomTokenGenerator(random: Random): TokenGenerator {
   return {
     waitsForOthers: false,

@@ -16,13 +16,12 @@ export interface FreshnessOptions {
   /**
    * If a heartbeat's timestamp is more than this ahead of our clock, its age counts from when it was first seen.
    * Otherwise an instance whose clock is ahead would stay healthy long after a crash. In milliseconds; default 1 hour.
-   * R-38
    */
   readonly maxHeartbeatAheadMs?: number;
   /**
    * If a known instance sends a new heartbeat whose timestamp is more than this behind our clock, its age counts from
    * when it was first seen. So an instance whose clock is behind can be healthy. In milliseconds. Default: no limit, so
-   * an old timestamp is always taken at face value, as in dskit. R-38
+   * an old timestamp is always taken at face value, as in dskit.
    */
   readonly maxHeartbeatBehindMs?: number;
 }

@@ -5,7 +5,7 @@ const EXTEND_SHIFT = 16;
 
 /**
  * What a lookup is for. An instance takes part or not, depending on its state. In some states it also extends the replica
- * set: the lookup then adds one more instance. As `ring.Operation` in dskit, with the same masks. R-31
+ * set: the lookup then adds one more instance. As `ring.Operation` in dskit, with the same masks.
  */
 export class Operation {
   /** Bit s: state s takes part; bit 16 + s: state s extends the replica set. */

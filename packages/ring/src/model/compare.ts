@@ -2,7 +2,7 @@ import type { RingDesc } from './desc.ts';
 import { hasSameTopology, type InstanceDesc } from './instance.ts';
 import { byId } from './merge.ts';
 
-/** How much two versions of a ring differ. As `CompareResult` in dskit. R-29 */
+/** How much two versions of a ring differ. As `CompareResult` in dskit. */
 export type RingDifference = 'equal' | 'states-and-heartbeats' | 'different';
 
 /** What changed from one version of a ring to the next. */

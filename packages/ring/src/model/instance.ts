@@ -82,7 +82,7 @@ export class InstanceDesc implements InstanceFields {
   readonly readOnly: boolean;
   /** Versions of the instance's components, by component number. Only newer dskit writes them. */
   readonly versions: ReadonlyMap<bigint, bigint>;
-  /** Fields that this version does not know, as bytes. They are written again unchanged. R-7 */
+  /** Fields that this version does not know, as bytes. They are written again unchanged. */
   readonly unknownFields: Uint8Array;
 
   constructor(fields: InstanceFields) {
@@ -134,7 +134,7 @@ export class InstanceDesc implements InstanceFields {
 
 /**
  * Whether the last heartbeat is recent enough. A heartbeat in the future counts as recent. With a timeout of 0 every
- * heartbeat does. R-30
+ * heartbeat does.
  */
 export function isHeartbeatFresh(
   instance: InstanceDesc,

@@ -2,7 +2,7 @@ import { rfc3339, UNSET_TIME } from '../lookup/ring-page.ts';
 import type { PartitionRingDesc } from './desc.ts';
 import { PartitionRing } from './partition-ring.ts';
 
-/** One partition as the status page of dskit names its fields. R-74 */
+/** One partition as the status page of dskit names its fields. */
 export interface PartitionStatus {
   readonly id: number;
   /** True if some owners refer to this partition although the ring does not hold it. */
@@ -16,7 +16,7 @@ export interface PartitionStatus {
   readonly state_change_locked: boolean;
 }
 
-/** The JSON of a partition ring's status page. Empty lists are `null`, as dskit writes them. R-74 */
+/** The JSON of a partition ring's status page. Empty lists are `null`, as dskit writes them. */
 export interface PartitionRingStatus {
   readonly partitions: readonly PartitionStatus[] | null;
 }

@@ -21,7 +21,7 @@ export interface OwnersOptions {
 
 /**
  * The instances to query for all data of a partition ring, or of a shard of it: for each partition its healthy owners.
- * In each set, all zones but one may fail. As `PartitionInstanceRing.GetReplicationSetsForOperation` in dskit. R-75
+ * In each set, all zones but one may fail. As `PartitionInstanceRing.GetReplicationSetsForOperation` in dskit.
  * @throws {EmptyRingError} when there are no partitions
  * @throws {NoHealthyOwnerError} for the first partition without a healthy owner
  */
@@ -39,7 +39,7 @@ export function replicationSetsForPartitions(
 /**
  * The instances to query for one partition, in a ring whose instances may own several: one from each zone. Within a
  * zone, an instance that takes writes is preferred to a read-only one, and then the instance with the highest number at
- * the end of its id. R-75
+ * the end of its id.
  * @throws {UnknownPartitionError | NoHealthyOwnerError}
  */
 export function replicationSetForPartition(
@@ -54,7 +54,7 @@ export function replicationSetForPartition(
 
 /**
  * A partition ring for `doBatch`. Each key has one replica, its active partition. The "instances" that the send function
- * gets are partitions: id and address are the partition's number in decimal. R-75
+ * gets are partitions: id and address are the partition's number in decimal.
  */
 export function partitionBatchRing(ring: PartitionRing): BatchRing {
   const byId = new Map(
