@@ -28,7 +28,7 @@ export interface FollowedPartitionRing extends AsyncDisposable {
   /** The ring now. */
   readonly ring: PartitionRing;
   /** The ring now, then after each change. A slow reader skips to the newest. Ends when the ring is closed. */
-  changes(options?: { readonly signal?: AbortSignal }): AsyncIterable<PartitionRing>;
+  changes(options?: { readonly signal?: AbortSignal | undefined }): AsyncIterable<PartitionRing>;
   /** Stops watching the key. */
   close(): Promise<void>;
 }
