@@ -9,5 +9,4 @@ export {
   withoutContainerBridges,
 } from './interfaces.ts';
 export { canonicalIp, formatIp, networkContains, parseIp, parseNetwork } from './ip.ts';
-export type { Paths } from './sim/paths.ts';
 export { tcpTransportDefaults } from './tcp/options.ts';

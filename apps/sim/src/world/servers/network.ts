@@ -1,4 +1,4 @@
-import type { Paths } from '@ml/transport/internal';
+import type { Paths } from '@ml/transport/internal/node';
 import { SimNetwork } from '@ml/transport/sim';
 
 /** The simulated network, with what only the simulator may ask of it. */
