@@ -1,7 +1,8 @@
 /**
  * Takes a large cluster with default options through its start, a crash and the replacement of ten members, in virtual
- * time: `node --max-old-space-size=14000 --max-semi-space-size=128 bench/sim/large.ts servers|instances [MEMBERS]`, after a build. It prints the
- * cost so far every five virtual seconds, and exits with 1 if the cluster did not behave.
+ * time: `node V8_FLAGS bench/sim/large.ts servers|instances [MEMBERS]`, after a build, with the flags that
+ * docs/reference/performance.md gives. It prints the cost so far every five virtual seconds, and exits with 1 if the
+ * cluster did not behave.
  */
 
 import { StaticResolver } from '@ml/dns-discovery/testing';
