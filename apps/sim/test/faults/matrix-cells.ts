@@ -42,8 +42,8 @@ export const EXAMPLES: Readonly<Record<string, Example>> = {
     base: { nodes: 'node-1' },
     others: nodes,
     options: { nodes, address: ['new'], disk: ['lost'] },
-    // While the ring has its entry, a node takes its tokens from there.
-    needs: { disk: { keys: { for: '6s' }, around: [{ at: '9s', forget: 'node-1' }] } },
+    // A node has a tokens file only after the cold start. While the ring has its entry, it takes its tokens from there.
+    needs: { disk: { keys: { at: '18s', for: '6s' }, around: [{ at: '19s', forget: 'node-1' }] } },
   },
   crash_loop: {
     base: { nodes: 'node-1', crashes: 2, up_for: '1s' },

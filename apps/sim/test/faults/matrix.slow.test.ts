@@ -52,7 +52,8 @@ describe.each(Object.entries(verbs))('%s', (verb, schema) => {
 
   // matrix.simulation.ts has all cells and worlds.
   test('and each of its options have an effect, are refused or warn, on servers and in a program', async () => {
-    const verdictOf = judge('16s');
+    // One cell of `restart` comes after the cold start.
+    const verdictOf = judge(verb === 'restart' ? '28s' : '16s');
     const complaints: string[] = [];
     for (const cell of cellsOf(verb).filter(({ isCore }) => isCore)) {
       for (const world of ['sidecars', 'program'])
