@@ -47,8 +47,11 @@ export const MEMBERS: readonly Spec[] = [
   { role: 'observer' },
 ];
 const SERVICE = 'workers.internal';
-/** By then the broadcasts of the joins are over. */
-const CALM_MS = 15_000;
+/**
+ * By then a cold start and its broadcasts are over. Both sides are measured from the same age, because an observer's
+ * push/pulls, each with all values, depend on it.
+ */
+const CALM_AT_MS = 35_000;
 /** Longer than a failover with the defaults. */
 const SETTLE_MS = 20_000;
 const READY_LIMIT_MS = 90_000;
@@ -81,7 +84,7 @@ export async function measure(
       await cluster.addReady(...MEMBERS);
       await cluster.write(cluster.workers[0], 100);
       // Each seed meets another phase of the heartbeats.
-      await sim.advance(CALM_MS + seed * 700);
+      await sim.advance(CALM_AT_MS + seed * 700 - sim.now);
     }
     meter.reset();
     await run(cluster);

@@ -10,4 +10,19 @@ interface Price {
 }
 
 /** By the commit of the release that they apply to, so that none outlives its release. */
-export const PRICES: Readonly<Record<string, readonly Price[]>> = {};
+export const PRICES: Readonly<Record<string, readonly Price[]>> = {
+  '344f296f': [
+    {
+      situations: ['start-together', 'start-fixed-seeds', 'start-before-dns'],
+      figures: ['noOwner', 'noTask', 'noOrdered', 'ready'],
+      upTo: 15.5,
+      reason: 'Members that start together wait 15 s, in which a running cluster can dial them.',
+    },
+    {
+      situations: ['start-together', 'start-fixed-seeds'],
+      figures: ['warnings'],
+      upTo: 8,
+      reason: 'Each member says once that its calls wait for that.',
+    },
+  ],
+};
