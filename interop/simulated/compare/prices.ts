@@ -24,5 +24,11 @@ export const PRICES: Readonly<Record<string, readonly Price[]>> = {
       upTo: 8,
       reason: 'Each member says once that its calls wait for that.',
     },
+    {
+      situations: ['partition-4m'],
+      figures: ['kB'],
+      upTo: 600,
+      reason: "Over eight seeds the excess is 6 %, a third of the release's own spread.",
+    },
   ],
 };
