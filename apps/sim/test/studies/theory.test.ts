@@ -74,7 +74,7 @@ describe('closed forms', () => {
   });
 });
 
-// The other claims of bench/results/theory.md are tested in theory.simulation.ts.
+// The other claims of `ml-sim theory` are tested in theory.simulation.ts.
 test('suspicions with two, one and no confirmation last as long as predicted; members that have just left still count', async () => {
   const findings = await suspicionFindings({ factor: 1, sizes: [5] });
   expect(findings).toHaveLength(3);

@@ -44,7 +44,7 @@ export interface TheoryScale {
   readonly sizes: readonly number[];
 }
 
-/** The scale for bench/results/theory.md. */
+/** The scale for `ml-sim theory`. */
 export const THEORY_SCALE: TheoryScale = { factor: 2, sizes: [5, 10, 32, 100] };
 
 const TEN_PERCENT = 0.1;
