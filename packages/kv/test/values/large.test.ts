@@ -216,6 +216,7 @@ test('a default survives the return of the deleted value that its key had before
   await values.setDefault('k1', 'default');
   await cluster.runtime.runFor(5000);
   const [back] = await cluster.startMany(1, away);
+  expect(await back.kv.values().get('k1')).toBe('default');
   await cluster.runtime.runFor(60_000);
   expect([await values.get('k1'), await back.kv.values().get('k1')]).toEqual([
     'default',
