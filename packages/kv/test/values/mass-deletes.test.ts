@@ -2,6 +2,7 @@ import { expect, test, vi } from 'vitest';
 import { EMPTY_TABLE } from '../../src/codecs/item-table.ts';
 import { ItemTrie } from '../../src/codecs/item-trie.ts';
 import { portOf } from '../../src/internal.ts';
+import { MAX_TOMBSTONE_BYTES } from '../../src/values/limits.ts';
 import { TombstoneHorizon } from '../../src/values/tombstone-horizon.ts';
 import { ValuesMap } from '../../src/values/values-map.ts';
 import { TestCluster } from '../support/cluster.ts';
@@ -31,4 +32,13 @@ test('a mass delete sorts each tombstone only a few times', () => {
   }
   const sorted = sort.mock.results.reduce((sum, { value }) => sum + value.length, 0);
   expect(sorted).toBeLessThan(15 * table.size);
+});
+
+test('a batch of deletes stops at the limit of tombstones, as single deletes do', async () => {
+  const [{ kv }] = await new TestCluster().startMany(1);
+  const keys = Array.from({ length: 31_000 }, (_, n) => `${n}`.padEnd(250, '.'));
+  const { plain } = portOf(kv).values;
+  await expect(plain.deleteAll(keys, {})).rejects.toHaveProperty('limit', 'plain_deletes');
+  expect(plain.index.tombstoneBytes).toBeGreaterThan(MAX_TOMBSTONE_BYTES);
+  expect(plain.index.tombstoneBytes).toBeLessThan(MAX_TOMBSTONE_BYTES + 300);
 });
