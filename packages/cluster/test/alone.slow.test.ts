@@ -40,10 +40,10 @@ test.each([
 
 describe('a process keeps waiting, and says so after 3 s,', () => {
   test.each([
-    ['for a remote address', ['10.0.0.1:7946', '10.0.0.2:7946'], '10.0.0.1'],
-    ['as a seed that other machines may list', ['10.0.0.1:7946'], '10.0.0.1'],
-    ['if a lookup finds nothing', [LOCAL[0], 'dns+shop:7946'], '127.0.0.1'],
-  ])('%s', async (_name, join, host) => {
+    ['for a remote address', ['10.0.0.1:7946', '10.0.0.2:7946'], '10.0.0.1', true],
+    ['as a seed that other machines may list', ['10.0.0.1:7946'], '10.0.0.1', false],
+    ['if a lookup finds nothing', [LOCAL[0], 'dns+shop:7946'], '127.0.0.1', false],
+  ])('%s', async (_name, join, host, isSeedSilent) => {
     const world = new World();
     const process = await world.runtime.settle(start(world, join, 7946, host));
     void process.cluster
@@ -56,14 +56,21 @@ describe('a process keeps waiting, and says so after 3 s,', () => {
       .catch(() => {});
     await world.runtime.runFor(3100);
     expect(process.cluster.status().ready).toBe(false);
+    expect(process.log.lines.map(({ message }) => message)).toContain('waiting to join');
+    expect(warningsOf(process).includes('this member is not ready yet')).toBe(isSeedSilent);
     expect(warningsOf(process)).toEqual(
-      expect.arrayContaining([
-        'this member is not ready yet',
-        'locks are delayed',
-        'scheduled runs are delayed',
-      ]),
+      expect.arrayContaining(['locks are delayed', 'scheduled runs are delayed']),
     );
   });
+});
+
+test('replicas that start together give no warning', async () => {
+  const world = new World();
+  const all = await world.start(['a', 'b', 'c'], { join: ['10.0.0.1:7946', '10.0.0.2:7946'] });
+  await world.runtime.runFor(40_000);
+  const lines = all.flatMap(({ log }) => log.lines);
+  expect(lines.map(({ message }) => message)).toContain('waiting to join');
+  expect(lines.filter(({ level }) => level === 'warn')).toEqual([]);
 });
 
 const never = () => new Promise(() => {});

@@ -56,7 +56,6 @@ test('a member that finds only itself says so, and warns if that does not change
     'reached members at startup',
     'no other members yet',
     'waiting to join',
-    'this member is not ready yet',
     'still no other members; if some run, check the addresses to join',
     'the wait to join is over',
   ]);

@@ -1,3 +1,4 @@
+import type { JoinState } from '@ml/gossip';
 import { sleep } from '@ml/runtime';
 import { EXPLAIN_MS } from '../base/waits.ts';
 import type { FeatureContext } from '../peers/context.ts';
@@ -9,6 +10,7 @@ const REPEAT_MS = 30_000;
 export async function explainSlowStart(
   { runtime, signal }: FeatureContext,
   status: () => ClusterStatus,
+  joinState: () => JoinState,
 ): Promise<void> {
   for (let waitMs = EXPLAIN_MS; ; waitMs = REPEAT_MS) {
     await sleep(runtime, waitMs, { signal }).catch((_closed) => {});
@@ -18,6 +20,9 @@ export async function explainSlowStart(
       reasons: [reason],
     } = status();
     if (ready || reason?.code === 'stopping') return;
+    const state = joinState();
+    // Every cold start has this wait. It ends by itself, and gossip logs it.
+    if (state.type === 'unknown' && state.cause === 'onlyItself') continue;
     runtime.log.warn({ reason: reason?.message }, 'this member is not ready yet');
   }
 }
