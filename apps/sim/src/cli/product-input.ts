@@ -16,6 +16,7 @@ import { readProductText } from '../scenario/product/node-product-text.ts';
 import { productWorkloads } from '../scenario/product/product-workloads.ts';
 import type { Deployment } from '../studies/init/deployment.ts';
 import {
+  componentOf,
   type Environment,
   type ProcessConfig,
   processConfig,
@@ -132,7 +133,11 @@ function configIn(
   const settings = { ...config.settings, target: config.target ?? '' };
   const warnings = isEmpty
     ? [`The defaults are assumed, because ${NOTHING_FOUND}.`]
-    : unmodelledNote(product, [config]);
+    : [...unmodelledNote(product, [config])];
+  if (componentOf(product, config.target) === undefined)
+    warnings.push(
+      `The simulation does not know the target ${JSON.stringify(config.target)}, so microservices are assumed. For a single binary, write all.`,
+    );
   return { product, settings, config, warnings };
 }
 

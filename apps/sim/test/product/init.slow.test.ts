@@ -46,6 +46,15 @@ describe('ml-sim init', () => {
     expect(countsOf((await init(config)).out)).toBe(groups);
   });
 
+  test.each([
+    ['al', true],
+    ['all,compactor', false],
+    ['write', false],
+  ])('says that it does not know the target %s: %s', async (target, isUnknown) => {
+    const { err } = await init(`schema_config: {}\ntarget: ${target}`);
+    expect(err.includes('so microservices are assumed')).toBe(isUnknown);
+  });
+
   test('copies the settings that matter, and no secret', async () => {
     const { out } = await init(`
 schema_config: {}
@@ -89,6 +98,7 @@ ingester: { lifecycler: { tokens_file_path: /SECRET, final_sleep: 0s } }`);
 
   test.each([
     ['memberlist: {}', [], /add --product with one of/],
+    ['schema_config: {}\ntarget: ALL', [], /"ALL" is no target.*lower case/],
     ['memberlist: {}', ['--product', 'cortex'], /--product takes one of/],
     ['pyroscope: { replicaCount: 3 }', [], /Helm values.*helm template/],
     ['ingester: { replicas: 9 }\nstore_gateway: { replicas: 3 }', [], /Helm values/],

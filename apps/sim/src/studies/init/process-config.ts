@@ -1,3 +1,4 @@
+import { ConfigError } from '@ml/config';
 import {
   expandAs,
   gossipSettingsOf,
@@ -49,16 +50,24 @@ export function processConfig(
     const source = new ProductSettings(tree, flags);
     const settings = gossipSettingsOf(productOf(PRODUCTS[product], [source]));
     configOf({ memberlist: memberlistBlock(treeOf(product, settings)) });
-    const { target } = tree;
+    const target = tree['target'] ? String(tree['target']) : undefined;
+    if (target !== undefined) checkTarget(target);
     const newer = Object.fromEntries(parsed.unknown.map((path) => [path, true]));
     return {
       ...origins,
       tree: { ...tree, ...newer },
       source,
       settings,
-      target: target ? String(target) : undefined,
+      target,
     };
   });
+}
+
+/** The products have more targets than the simulation knows, so only the spelling is checked. @throws {ConfigError} */
+function checkTarget(target: string): void {
+  if (target.includes('$') || /^[a-z\d, -]+$/.test(target)) return;
+  const message = `${JSON.stringify(target)} is no target; write all, or the names of components in lower case`;
+  throw new ConfigError([{ source: 'check', yamlPath: 'target', message }]);
 }
 
 /** The component that stands for a `-target`; undefined if the simulation has none. */
