@@ -63,7 +63,10 @@ test('while its saves fail, a room acknowledges nothing and keeps trying', async
   const { room, storage, draw, acknowledged, saved, log } = await start();
   const save = vi.spyOn(storage, 'save').mockRejectedValue(new Error('the disk is full'));
   draw('one');
-  await expect.poll(() => log).toHaveBeenCalledWith(expect.stringContaining('the disk is full'));
+  // The room saves after a second, which is also the default timeout.
+  await expect
+    .poll(() => log, { timeout: 5000 })
+    .toHaveBeenCalledWith(expect.stringContaining('the disk is full'));
   draw('late');
   const closed = room.close();
   save.mockRestore();
