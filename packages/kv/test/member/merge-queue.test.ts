@@ -98,3 +98,12 @@ test('a change of 10,000 counters waits whole, although merging it takes a secon
   for (let turns = 0; turns < 100; turns++) turn(0);
   expect(counts).toMatchObject({ merged: 10_000, dropped: 0 });
 });
+
+test('a full state crowds out no message, or its pull would cause the next pull', () => {
+  const { queue, counts, merges, turn, wait, bursts } = setUp();
+  queue.addState(merges(), new Uint8Array(17 * 1024 * 1024));
+  for (const merge of merges('k').slice(0, 10)) queue.add(merge);
+  for (let turns = 0; turns < 20; turns++) turn(0);
+  wait(1001);
+  expect([counts.merged, counts.dropped, bursts]).toEqual([2010, 0, []]);
+});

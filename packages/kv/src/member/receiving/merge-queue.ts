@@ -66,6 +66,12 @@ export class MergeQueue implements Disposable {
   #waiting: Merge[] = [];
   #waitingBytes = 0;
   #waitingCounters = 0;
+  /**
+   * The parts of full states that wait, and their memory. They take no room from gossip: dropped gossip leads to the pull
+   * of a full state, which would then crowd out gossip again, for as long as anybody writes.
+   */
+  #stateParts = 0;
+  #stateBytes = 0;
   /** Number of waiting gossip messages by key. */
   readonly #perKey = new Map<string | undefined, number>();
   /**
@@ -87,7 +93,7 @@ export class MergeQueue implements Disposable {
 
   /** Whether parts of a full state are still to be merged. */
   get isMergingState(): boolean {
-    return this.#waiting.some(({ key }) => key === undefined);
+    return this.#stateParts > 0;
   }
 
   /** Merges one message in a later turn, unless it repeats a waiting one. */
@@ -95,7 +101,7 @@ export class MergeQueue implements Disposable {
     const { bytes, key } = merge;
     const newest = this.#waiting.slice(-COMPARED);
     if (newest.some((waiting) => sameBytes(waiting.bytes, bytes))) return;
-    const isLong = this.#length >= this.#options.receivedQueueSize;
+    const isLong = this.#length + this.#stateParts >= this.#options.receivedQueueSize;
     if (!this.#isLate && (isLong || this.#isFullFor(key))) {
       this.mergeNow();
       this.#isLate = this.#waiting.length > 0;
@@ -115,18 +121,19 @@ export class MergeQueue implements Disposable {
 
   /**
    * Merges the parts of a full state at once, and defers to later turns the parts for which this turn has no time. The
-   * queue can get longer than its limit by one full state.
+   * queue can get longer than its limit by one full state, and then by as much gossip as the limit allows.
    */
   addState(parts: readonly Merge[], state: Uint8Array): void {
     const rest = parts.slice(this.#runInTime(parts, () => {}));
     if (rest.length === 0) return;
     // A full queue drops a full state only if another full state is still waiting. The queue is usually full because of
     // a burst of gossip, and a full state is what repairs the messages dropped in that burst.
-    if (this.#isFull && this.isMergingState) {
+    if (this.isMergingState && this.#isFull(this.#stateParts, this.#stateBytes)) {
       this.#drop(rest.length);
       return;
     }
-    this.#waitingBytes += state.buffer.byteLength;
+    this.#stateParts += rest.length;
+    this.#stateBytes += state.buffer.byteLength;
     this.#waiting = [...this.#waiting, ...rest];
     this.#mergeLater();
   }
@@ -135,7 +142,8 @@ export class MergeQueue implements Disposable {
   mergeNow(count: number = this.#waiting.length): void {
     const done = this.#runInTime(this.#waiting.slice(0, count), this.#options.onWork);
     for (const merge of this.#waiting.splice(0, done)) this.#count(merge, -1);
-    if (this.#waiting.length === 0) this.#waitingBytes = 0;
+    if (this.#waiting.length === this.#stateParts) this.#waitingBytes = 0;
+    if (this.#stateParts === 0) this.#stateBytes = 0;
   }
 
   /** Drops what waits. */
@@ -143,24 +151,33 @@ export class MergeQueue implements Disposable {
     this.#nextTurn?.[Symbol.dispose]();
     this.#burstEnd?.[Symbol.dispose]();
     this.#waiting = [];
+    this.#stateParts = 0;
   }
 
+  /** The length of the waiting gossip. */
   get #length(): number {
-    return this.#waiting.length - this.#waitingCounters * (1 - 1 / COUNTERS_PER_MESSAGE);
+    const messages = this.#waiting.length - this.#stateParts;
+    return messages - this.#waitingCounters * (1 - 1 / COUNTERS_PER_MESSAGE);
   }
 
-  get #isFull(): boolean {
+  /** Whether the waiting gossip fills the queue, together with these further messages and bytes. */
+  #isFull(moreMessages = 0, moreBytes = 0): boolean {
     const { receivedQueueSize, perKeyQueueSize } = this.#options;
     const limit = Math.max(receivedQueueSize, perKeyQueueSize);
-    return this.#length >= limit || this.#waitingBytes > MAX_WAITING_BYTES;
+    return (
+      this.#length + moreMessages >= limit || this.#waitingBytes + moreBytes > MAX_WAITING_BYTES
+    );
   }
 
   #isFullFor(key: string | undefined): boolean {
-    return this.#isFull || (this.#perKey.get(key) ?? 0) >= this.#options.perKeyQueueSize;
+    return this.#isFull() || (this.#perKey.get(key) ?? 0) >= this.#options.perKeyQueueSize;
   }
 
   #count({ key, isCounter }: Merge, change: number): void {
-    if (key === undefined) return;
+    if (key === undefined) {
+      this.#stateParts += change;
+      return;
+    }
     if (isCounter) this.#waitingCounters += change;
     const count = (this.#perKey.get(key) ?? 0) + change;
     if (count > 0) this.#perKey.set(key, count);
@@ -170,7 +187,7 @@ export class MergeQueue implements Disposable {
   #drop(count: number): void {
     this.#options.metrics.receivedBroadcastsDropped.inc(count);
     this.#log.warn(
-      { waiting: this.#waiting.length, waiting_bytes: this.#waitingBytes },
+      { waiting: this.#waiting.length, waiting_bytes: this.#waitingBytes + this.#stateBytes },
       'changes of peers come faster than they can be merged; dropped ones come again with a full state',
     );
   }
