@@ -66,6 +66,7 @@ const USES: readonly Use[] = [
     title: 'Tempo 3',
     key: 'collectors/live-store',
     yaml: (size) => ({
+      multitenancy_enabled: true,
       live_store: { ring: TIMEOUT },
       overrides: { defaults: { ingestion: { tenant_shard_size: size } } },
     }),
