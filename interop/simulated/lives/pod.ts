@@ -36,6 +36,8 @@ export class Pod implements Process {
   readonly #startedAtMs: number;
   /** Its answers from DNS. */
   readonly #lookups: { atMs: number; ips: readonly string[] }[] = [];
+  /** Set if no holder could dial it in time. It then has no more than the values files of its fellow seeds. */
+  #wasUndialled = false;
   #kv: MemberlistKv | undefined;
   #ring: JoinedRing | undefined;
 
@@ -201,9 +203,12 @@ export class Pod implements Process {
     const { policy, running, setup } = world;
     const old = running.filter(({ client }) => client !== undefined);
     if (setup.seedCount > 0 && world.now - this.#firstStartMs() >= FIRST_WAIT_MS) {
-      const holders = old.filter(({ knows }) => common.some((one) => knows.has(one)));
+      const holders = old.filter(
+        (pod) => !pod.#wasUndialled && common.some((one) => pod.knows.has(one)),
+      );
       const isOutOfReach = (holder: Pod) => !this.#lists(holder) && !holder.#couldDialSeeds();
       if (holders.length > 0 && holders.every(isOutOfReach)) {
+        this.#wasUndialled = true;
         world.report(this, { rule: UNDECIDABLE.undialled, detail: holders[0].name });
         // The two clusters are as the sides of a partition.
         world.fault(Math.max(setup.dnsCacheMs, (policy?.untilMs ?? 0) - world.now));

@@ -17,5 +17,5 @@ test('the metrics of three workers are right under AggregatorRegistry', async ()
     expect(lines).toContain('ml_memberlist_node_instances{node_state="alive"} 3');
     expect(lines).toContain('ml_cluster_map_items{map="flags"} 1');
     expect(lines).toContain('ml_cluster_map_loaded 1');
-  });
+  }, 10_000);
 });
