@@ -146,11 +146,13 @@ export class Connectivity {
     return found;
   }
 
-  /** The time since a process has ended, if its last heartbeat can now get to the viewer. Otherwise infinite. */
+  /** The time since a process has ended, if its last heartbeat has had a way to the viewer. Otherwise infinite. */
   sinceLastNewsMs(viewer: Observed, gone: Observed): number {
     const hearers = this.#lastHearers.get(gone);
-    const isRelayed = hearers && [...this.heardBy(viewer)].some((one) => hearers.has(one));
-    return isRelayed ? this.#now - (gone.lifetime.endMs ?? 0) : Number.POSITIVE_INFINITY;
+    if (!hearers || hearers.isDisjointFrom(this.heardBy(viewer))) return Number.POSITIVE_INFINITY;
+    // The viewer keeps that heartbeat, even if a later partition cuts it off from the member that has relayed it.
+    this.#lastHearers.set(gone, hearers.union(new Set([viewer])));
+    return this.#now - (gone.lifetime.endMs ?? 0);
   }
 
   /** Whether no other process can dial this one, although it can dial all of them and they are responsive. */
