@@ -5,7 +5,7 @@ import type { Member, MemberState } from '../events.ts';
 import { type Alive, NODE_STATE, type PushPull, type PushPullRecord } from '../wire/index.ts';
 import type { CoreContext } from './context.ts';
 import { pushPullIntervalMs } from './formulas.ts';
-import { identityOf, memberOf } from './identity.ts';
+import { identityOf, isSameAddress, memberOf } from './identity.ts';
 import type { MemberEntry } from './member-table.ts';
 import type { Membership } from './membership.ts';
 import { isGone, MAX_INCARNATION } from './precedence.ts';
@@ -77,6 +77,7 @@ export class PushPuller {
       metrics.rejected(refusal.by);
       return refusal;
     }
+    if (join) this.#learnSuspectedHolders(now, records, from);
     for (const record of records) {
       const isOtherSuspect = record.state === NODE_STATE.suspect && record.name !== self.name;
       if (!(ignoresSuspects && isOtherSuspect)) this.#mergeRecord(now, record, from);
@@ -86,6 +87,24 @@ export class PushPuller {
       ask('mergeRemoteState', undefined, () => delegate.mergeRemoteState(userState, join, from));
     }
     return undefined;
+  }
+
+  /**
+   * The suspicion of an unknown member is normally ignored. But such a member may only hang, and if the seed does not
+   * hold the application's state, a newcomer must know of the members that do. G-8
+   */
+  #learnSuspectedHolders(now: number, records: readonly PushPullRecord[], from: Address): void {
+    const { members } = this.#context;
+    const holds = (member: Member): boolean => isHolder(this.#context, member);
+    const unknown = records.filter(
+      ({ name, state }) => state === NODE_STATE.suspect && members.find(name) === undefined,
+    );
+    if (unknown.length === 0) return;
+    const listed = records.map(recordedMember);
+    const seeds = listed.filter(({ address }) => isSameAddress(address, from));
+    if ((seeds.length > 0 ? seeds : listed).every(holds)) return;
+    for (const record of unknown)
+      if (holds(recordedMember(record))) this.#membership.learnAlive(now, aliveOf(record), from);
   }
 
   /**
@@ -195,8 +214,12 @@ export class PushPuller {
 }
 
 /** As `Delegate.holdsState`. */
-export function holdsState({ delegates, ask }: CoreContext, entry: MemberEntry): boolean {
-  return ask('holdsState', true, () => delegates.delegate?.holdsState?.(memberOf(entry)) ?? true);
+export function holdsState(context: CoreContext, entry: MemberEntry): boolean {
+  return isHolder(context, memberOf(entry));
+}
+
+function isHolder({ delegates, ask }: CoreContext, member: Member): boolean {
+  return ask('holdsState', true, () => delegates.delegate?.holdsState?.(member) ?? true);
 }
 
 function recordOf({ identity, state, incarnation }: MemberEntry): PushPullRecord {
