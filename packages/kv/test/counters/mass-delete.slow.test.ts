@@ -78,6 +78,29 @@ test.each([
   expect(await Promise.all([biller, writer, restarted].map(sumAt))).toEqual([1400, 1400, 1400]);
 });
 
+test('an old file does not bring back an addition that has crossed one delete, but not the next', async () => {
+  const [biller, writer] = await cluster.startMany(2);
+  const withFile = { more: { valuesFile: memoryFile(), join: [biller.ip] } };
+  const old = await cluster.start(withFile);
+  await writer.kv.counter('usage').add(1);
+  await run(1000);
+  await biller.kv.counter('usage').delete();
+  await writer.kv.counter('usage').add(16);
+  await run(5000);
+  expect(await sumAt(old)).toBe(16);
+  await cluster.settle(old.kv.shutdown());
+  await biller.kv.counter('usage').delete();
+  await run(1000);
+  for (const key of keysOf(20)) {
+    await abandon(biller, key, 100);
+    await biller.kv.counter(key).delete();
+  }
+  await run(420_000);
+  const restarted = await cluster.start(withFile);
+  await run(5000);
+  expect(await Promise.all([biller, writer, restarted].map(sumAt))).toEqual([0, 0, 0]);
+});
+
 test('a burst of deletes reaches the other members within a second', async () => {
   const [a, b] = await cluster.startMany(2);
   for (const at of range(6000)) await a.kv.counter(`${at}`).add(1);
