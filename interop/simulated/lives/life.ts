@@ -98,6 +98,7 @@ class Life implements Record<Step, () => unknown> {
       ips,
     );
     world.policy = { ips, untilMs: world.now + forMs };
+    world.lastPolicy = world.policy;
     world.time.timers.after(forMs, () => {
       cut[Symbol.dispose]();
       world.policy = undefined;

@@ -17,6 +17,8 @@ export const TASK_KEYS = 6;
 const SUSPICION_MS = 20_000;
 /** How long members that find no running cluster wait for one. */
 const FIRST_WAIT_MS = 15_000;
+/** How long running members need to dial their seeds again. */
+const DIAL_MS = 10_000;
 
 export class Pod implements Process {
   readonly name: string;
@@ -211,7 +213,7 @@ export class Pod implements Process {
         this.#wasUndialled = true;
         world.report(this, { rule: UNDECIDABLE.undialled, detail: holders[0].name });
         // The two clusters are as the sides of a partition.
-        world.fault(Math.max(setup.dnsCacheMs, (policy?.untilMs ?? 0) - world.now));
+        world.fault(Math.max(setup.dnsCacheMs, DIAL_MS, (policy?.untilMs ?? 0) - world.now));
         return;
       }
     }
@@ -233,9 +235,10 @@ export class Pod implements Process {
     return Math.min(...seeds.map((pod) => pod.#startedAtMs));
   }
 
-  /** False if this pod hangs, if a policy keeps it from the running seeds, or if its lookups have not shown one in time. */
+  /** False if this pod hangs, if a policy has kept it from the running seeds until just now, or if its lookups have not shown one in time. */
   #couldDialSeeds(): boolean {
-    const { running, now, policy } = this.#world;
+    const { running, now, lastPolicy } = this.#world;
+    const policy = lastPolicy && now < lastPolicy.untilMs + DIAL_MS ? lastPolicy : undefined;
     const isBlocked = ({ ip }: Pod) => policy?.ips.includes(ip) !== policy?.ips.includes(this.ip);
     const seeds = running.filter((pod) => pod.isSeed && !isBlocked(pod) && !pod.runtime.paused);
     if (this.runtime.paused || seeds.length === 0) return false;

@@ -65,6 +65,8 @@ export class World<Pod extends Process = Process> {
   readonly trace: (text: string) => void;
   /** A network policy that is in force. It keeps the pods with these IPs from the older ones. */
   policy: { readonly ips: readonly string[]; readonly untilMs: number } | undefined;
+  /** The same, also after it has been lifted. */
+  lastPolicy: World['policy'];
   /** When a pod last started or ended, or a policy was lifted. */
   changedAtMs = 0;
   /** Set while all members are read after a minute without faults and writes. What is wrong then is wrong for good. */
