@@ -36,11 +36,14 @@ export const RING_RULES: readonly Rule[] = [
         const isLearning =
           instance.member.skewMs < viewer.member.skewMs &&
           sample.network.ageMs(viewer.member) < JOIN_MS;
+        // The same holds for the first heartbeat of a process whose clock was stepped back since the last process.
+        const isStepped =
+          sample.network.hasSteppedHeartbeats && sample.network.ageMs(instance.member) < JOIN_MS;
         yield {
           text,
           isWrong: viewer.owners.get(position) !== id,
           limitMs: JOIN_MS,
-          staysRight: !isLearning,
+          staysRight: !isLearning && !isStepped,
         };
       }
     },
