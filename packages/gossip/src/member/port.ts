@@ -1,6 +1,15 @@
 import type { Memberlist } from '../api.ts';
 import type { Member } from '../events.ts';
 
+export interface PullOptions {
+  /** For the dial, and for the exchange. Default: `streamTimeoutMs`. */
+  readonly timeoutMs?: number;
+  /** For the other member's `Delegate.answerReconcile`, whose answer then replaces the full state. */
+  readonly request?: Uint8Array;
+  /** Whether the member lists are exchanged along with the `request` and its answer. Default: they are not. */
+  readonly withMembers?: boolean;
+}
+
 /** What our other packages need of a member beyond the public interface. */
 export interface GossipPort {
   /** Number of membership messages queued for gossip. */
@@ -18,14 +27,9 @@ export interface GossipPort {
   /**
    * Fetches a member's full state with a push/pull that pushes nothing, and merges it. Resolves to the application's
    * part of that state, as the other member's `Delegate.localState` returned it.
-   * @param options.timeoutMs for the dial, and for the exchange. Default: `streamTimeoutMs`.
-   * @param options.request for the other member's `Delegate.answerReconcile`, whose answer then replaces the full state
    * @throws {DialError | TimeoutError | ExchangeError | RemoteRefusalError | MergeRefusedError}
    */
-  pullState(
-    from: Member,
-    options?: { readonly timeoutMs?: number; readonly request?: Uint8Array },
-  ): Promise<Uint8Array>;
+  pullState(from: Member, options?: PullOptions): Promise<Uint8Array>;
   /**
    * Reports CPU time that the delegate spent on an IP's messages after its methods returned. It is charged to that IP's
    * budget, see `limits.cpuPercentPerAddress`.

@@ -137,13 +137,55 @@ test.each([
     client: portOf(writer.kv).ungatedClient({ ...mapCodec, heartbeats: {} }),
   };
   let written = 0;
-  gossipPortOf(memberlist).pullState = async (from) => {
+  gossipPortOf(memberlist).pullState = async (from, options) => {
     if (written < lateWrites) await put(c, ring, 'k', 'a', ++written);
-    return await pullState(from);
+    return await pullState(from, options);
   };
   const leaving = writer.kv.leave({ strict: true }).then(
     () => (seen(peer, 'k', 'a') === written ? 'handed over' : 'lost'),
     ({ message }) => message,
   );
   expect(await c.settle(leaving)).toContain(outcome);
+});
+
+test.each([
+  { peerIs: 'idle', writeEveryMs: 60_000 },
+  { peerIs: 'writing', writeEveryMs: 2 },
+])('it exchanges only what differs with a peer that is $peerIs', async ({ writeEveryMs }) => {
+  c = new TestCluster();
+  const [peer, writer] = await c.startMany(2, { config });
+  const views = ({ kv }) => [kv.values(), kv.ephemeral({ ttlMs: 3_600_000 })];
+  for (const view of views(writer))
+    for (let i = 0; i < 4000; i++) await view.set(`k${i}`, 'x'.repeat(100));
+  for (let i = 0; i < 200; i++) await writer.kv.counter(`c${i}`).add(1);
+  await c.runtime.runFor(5000);
+  const partition = c.network.partition([peer.ip], [writer.ip]);
+  for (const view of views(writer)) await Promise.all([view.set('k1', 'new'), view.set('new', 1)]);
+  await writer.kv.values().delete('k2');
+  await writer.kv.counter('c1').add(1);
+  await writer.kv.counter('c2').delete();
+  await c.runtime.runFor(5000);
+  partition[Symbol.dispose]();
+
+  let written = 0;
+  using _writes = peer.virtual.timers.every(writeEveryMs, () => {
+    void peer.kv.values().set(`k${100 + (written % 10)}`, ++written);
+  });
+  const port = gossipPortOf(writer.kv.memberlist);
+  const { pullState } = port;
+  let bytes = 0;
+  port.pullState = async (from, options) => {
+    const answer = await pullState(from, options);
+    bytes += answer.length + (options?.request?.length ?? 0);
+    return answer;
+  };
+  await c.settle(writer.kv.leave({ strict: true }));
+
+  for (const view of views(peer))
+    expect([await view.get('k1'), await view.get('new')]).toEqual(['new', 1]);
+  expect(await peer.kv.values().get('k2')).toBeUndefined();
+  expect(await Promise.all(['c1', 'c2'].map((key) => peer.kv.counter(key).value()))).toEqual([2, 0]);
+  // A full state has more than 1 MB.
+  expect(bytes).toBeGreaterThan(0);
+  expect(bytes).toBeLessThan(100_000);
 });

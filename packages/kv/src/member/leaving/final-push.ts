@@ -10,6 +10,7 @@ import { HandoverError } from '../../errors.ts';
 import type { KvStore } from '../../store/store.ts';
 import { inTurns } from '../../store/turns.ts';
 import { Unconfirmed } from '../../store/unconfirmed.ts';
+import type { Differences, DigestExchange } from '../../sync/digest-exchange.ts';
 import { holdsValues } from '../../sync/protocol.ts';
 
 /** After this time the next peer is asked as well. Otherwise a peer that hangs would use up the whole timeout. */
@@ -42,12 +43,13 @@ type Snapshot = ReturnType<KvStore['shared']>;
 interface FinalPushParts {
   readonly memberlist: Memberlist;
   readonly store: KvStore;
+  readonly digests: Pick<DigestExchange, 'exchangeKeys'>;
   readonly runtime: Runtime;
   readonly signal: AbortSignal;
 }
 
 /**
- * Pushes the store to peers until their full states show all of it. Gossip is not enough: queues on both sides drop
+ * Pushes the store to peers until their digests or states show all of it. Gossip is not enough: queues on both sides drop
  * changes, and nothing is acknowledged. Never rejects.
  *
  * Call it after this member has announced its leave. Only a peer that has not announced a leave of its own can confirm
@@ -88,6 +90,7 @@ function others(memberlist: Memberlist): readonly Member[] {
 
 class FinalPush {
   readonly #parts: FinalPushParts;
+  readonly #keys: readonly string[];
   readonly #unconfirmed: Unconfirmed;
   /**
    * The peers, in the order in which they are asked. Several are needed, because a peer may be down, be an observer or
@@ -104,6 +107,7 @@ class FinalPush {
     const { store, memberlist, runtime } = parts;
     this.#parts = parts;
     this.#unconfirmed = new Unconfirmed(entries, store, 'whole');
+    this.#keys = this.#unconfirmed.keys();
     const rank = ({ state }: Member): number => Number(state !== 'alive');
     this.#members = runtime.random
       .shuffle(others(memberlist))
@@ -119,7 +123,9 @@ class FinalPush {
     const behind = this.#peers()
       .slice(0, this.#wasBurst ? BURST_PEERS : 0)
       .filter((peer) => !this.#pushedTo.has(peer) && !this.#asking.has(peer));
-    await Promise.allSettled(behind.map((peer) => this.#push(peer)));
+    await Promise.allSettled(
+      behind.map(async (peer) => (await this.#exchange(peer, this.#keys)) ?? this.#pushAll(peer)),
+    );
     const keys = this.#unconfirmed.keys();
     return keys.length === 0 ? undefined : new HandoverError(keys, this.#problem);
   }
@@ -154,11 +160,13 @@ class FinalPush {
   /** Never rejects. */
   async #ask(peer: Member): Promise<void> {
     try {
-      if (!(await this.#needsPush(peer))) return;
-      await this.#push(peer);
-      // Pulls again to confirm the push. The answer to the push itself proves nothing, because a peer answers a
+      const differences = await this.#exchange(peer, this.#unconfirmed.keys());
+      if (!(await this.#lacksSome(peer, differences))) return;
+      if (differences === undefined) await this.#pushAll(peer);
+      this.#pushedTo.add(peer);
+      // Asks again to confirm the push. The answer to the push itself proves nothing, because a peer answers a
       // push/pull before it merges it.
-      await this.#needsPush(peer);
+      await this.#lacksSome(peer, await this.#exchange(peer, this.#unconfirmed.keys()));
     } catch (error) {
       if (this.#parts.signal.aborted) return;
       this.#problem = errorMessage(error);
@@ -167,11 +175,23 @@ class FinalPush {
     }
   }
 
-  async #needsPush(peer: Member): Promise<boolean> {
+  /** Pushes and pulls only what differs. Returns undefined if the peer needs full states. */
+  #exchange(peer: Member, keys: readonly string[]): Promise<Differences | undefined> {
+    const { memberlist, digests, signal } = this.#parts;
+    const exchange = (request: Uint8Array): Promise<Uint8Array> =>
+      gossipPortOf(memberlist).pullState(peer, { request, withMembers: true });
+    return untilAborted(digests.exchangeKeys(peer, keys, exchange), signal, WHAT);
+  }
+
+  /** Confirms what the peer holds, by the differences or else by its full state. */
+  async #lacksSome(peer: Member, differences: Differences | undefined): Promise<boolean> {
     const { memberlist, runtime, signal } = this.#parts;
-    const state = await untilAborted(gossipPortOf(memberlist).pullState(peer), signal, WHAT);
-    // Checks again, because the pulled state also tells whether the peer has left.
+    const state =
+      differences?.pairs ??
+      (await untilAborted(gossipPortOf(memberlist).pullState(peer), signal, WHAT));
+    // Checks again, because the member list in the peer's answer tells whether the peer has left.
     if (!this.#stays(peer)) return false;
+    if (differences) this.#unconfirmed.narrow(differences.items);
     const lacking = await inTurns(
       runtime,
       this.#unconfirmed.confirm(state, runtime.clock.unixMs()),
@@ -181,10 +201,9 @@ class FinalPush {
     return lacking > 0;
   }
 
-  async #push(peer: Member): Promise<void> {
+  async #pushAll(peer: Member): Promise<void> {
     const { memberlist, signal } = this.#parts;
     await memberlist.join([formatAddress(peer.address)], { signal });
-    this.#pushedTo.add(peer);
   }
 
   #peers(): readonly Member[] {

@@ -6,6 +6,7 @@ import { counterCodec } from '../../codecs/counter.ts';
 import { RESETS_KEY } from '../../counters/reset-shares.ts';
 import type { HandoverError } from '../../errors.ts';
 import type { KvStore } from '../../store/store.ts';
+import type { DigestExchange } from '../../sync/digest-exchange.ts';
 import { VALUES_KEY } from '../../values/codec.ts';
 import type { MemberValues } from '../../values/member-values.ts';
 import type { AllKvOptions } from '../options.ts';
@@ -20,6 +21,7 @@ export const QUICK_LEAVE = { drainMs: 1000, limitMs: 1500 } as const;
 interface LeavingParts {
   readonly memberlist: Memberlist;
   readonly store: KvStore;
+  readonly digests: DigestExchange;
   readonly closed: AbortSignal;
   readonly budget: () => ShutdownBudget | undefined;
   /**
@@ -37,7 +39,7 @@ export async function leaveCluster(
   parts: LeavingParts,
   options: AllKvOptions,
 ): Promise<HandoverError | undefined> {
-  const { memberlist, store, closed, quickTimers } = parts;
+  const { memberlist, store, digests, closed, quickTimers } = parts;
   const { flushTimeoutMs, leaveTimeoutMs } = options;
   const { clock, timers, random, log } = options.runtime;
   const runtime = { clock, timers: quickTimers ?? timers, random, log };
@@ -59,7 +61,7 @@ export async function leaveCluster(
     memberlist.wakeGossip({ toAll: true });
   }
   const err = await finalPush(
-    { memberlist, store, runtime, signal: closed },
+    { memberlist, store, digests, runtime, signal: closed },
     capped(flushTimeoutMs, 1),
   );
   const hasPeers = memberlist.members().some(({ name }) => name !== memberlist.self.name);
