@@ -78,27 +78,78 @@ test.each([
   expect(await Promise.all([biller, writer, restarted].map(sumAt))).toEqual([1400, 1400, 1400]);
 });
 
-test('an old file does not bring back an addition that has crossed one delete, but not the next', async () => {
-  const [biller, writer] = await cluster.startMany(2);
-  const withFile = { more: { valuesFile: memoryFile(), join: [biller.ip] } };
-  const old = await cluster.start(withFile);
-  await writer.kv.counter('usage').add(1);
-  await run(1000);
-  await biller.kv.counter('usage').delete();
-  await writer.kv.counter('usage').add(16);
-  await run(5000);
-  expect(await sumAt(old)).toBe(16);
-  await cluster.settle(old.kv.shutdown());
-  await biller.kv.counter('usage').delete();
+/** Deletes so many other shares that the amounts of earlier deletes are forgotten. */
+async function forgetAmounts(member) {
   await run(1000);
   for (const key of keysOf(20)) {
-    await abandon(biller, key, 100);
-    await biller.kv.counter(key).delete();
+    await abandon(member, key, 100);
+    await member.kv.counter(key).delete();
   }
   await run(420_000);
-  const restarted = await cluster.start(withFile);
-  await run(5000);
-  expect(await Promise.all([biller, writer, restarted].map(sumAt))).toEqual([0, 0, 0]);
+}
+
+test.each([
+  ['counter', ({ kv }) => kv.counter('usage').delete()],
+  ['client', ({ kv }) => kv.client(counterCodec).delete('usage')],
+])(
+  'an old file does not bring back an addition that has crossed one delete, but not the next by a %s',
+  async (_by, deleteAt) => {
+    const [biller, writer] = await cluster.startMany(2);
+    const withFile = { more: { valuesFile: memoryFile(), join: [biller.ip] } };
+    const old = await cluster.start(withFile);
+    await writer.kv.counter('usage').add(1);
+    await run(1000);
+    await biller.kv.counter('usage').delete();
+    await writer.kv.counter('usage').add(16);
+    await run(5000);
+    expect(await sumAt(old)).toBe(16);
+    await cluster.settle(old.kv.shutdown());
+    await deleteAt(biller);
+    await run(120_000);
+    await forgetAmounts(biller);
+    const restarted = await cluster.start(withFile);
+    await run(5000);
+    expect(await Promise.all([biller, writer, restarted].map(sumAt))).toEqual([0, 0, 0]);
+  },
+);
+
+test.each([
+  { name: 'web-1-1700000000000', deletes: 1 },
+  { name: 'web-1-1700000000000', deletes: 2 },
+  { name: 'web.1', deletes: 2 },
+])(
+  'an addition to $name stays after it has crossed $deletes deletes',
+  async ({ name, deletes }) => {
+    const [biller, writer] = await cluster.startMany(2);
+    const grow = async (added) => {
+      const shares = new CounterShares(new Map([[name, { added, taken: 0 }]]));
+      await writer.kv.client(counterCodec).cas('usage', () => shares);
+      await run(5000);
+    };
+    await grow(1);
+    for (const at of range(deletes)) {
+      await biller.kv.counter('usage').delete();
+      await grow(17 + 16 * at);
+    }
+    await forgetAmounts(biller);
+    const newcomer = await cluster.start({ more: { join: [biller.ip] } });
+    await run(65_000);
+    expect(await Promise.all([biller, writer, newcomer].map(sumAt))).toEqual([16, 16, 16]);
+  },
+);
+
+test('additions that cross deletes take no room from the record of writers', async () => {
+  const [biller, writer] = await cluster.startMany(2);
+  for (const round of range(3)) {
+    for (const at of range(50)) await writer.kv.counter(`usage/${at}`).add(1 + at + 100 * round);
+    await run(1000);
+    for (const at of range(50)) await biller.kv.counter(`usage/${at}`).delete();
+    for (const at of range(50)) await writer.kv.counter(`usage/${at}`).add(1);
+    await run(2000);
+  }
+  await forgetAmounts(biller);
+  const [[, ...writers]] = portOf(biller.kv).entry('ml/counter-resets').value.dead.toJson();
+  expect(writers.filter(([name]) => !name.startsWith('life'))).toHaveLength(1);
 });
 
 test('a burst of deletes reaches the other members within a second', async () => {
