@@ -5,7 +5,7 @@ import type { Member, MemberState } from '../events.ts';
 import { type Alive, NODE_STATE, type PushPull, type PushPullRecord } from '../wire/index.ts';
 import type { CoreContext } from './context.ts';
 import { pushPullIntervalMs } from './formulas.ts';
-import { identityOf, isSameAddress, memberOf } from './identity.ts';
+import { identityOf, memberOf } from './identity.ts';
 import type { MemberEntry } from './member-table.ts';
 import type { Membership } from './membership.ts';
 import { isGone, MAX_INCARNATION } from './precedence.ts';
@@ -90,8 +90,8 @@ export class PushPuller {
   }
 
   /**
-   * The suspicion of an unknown member is normally ignored. But such a member may only hang, and if the seed does not
-   * hold the application's state, a newcomer must know of the members that do. G-8
+   * The suspicion of an unknown member is normally ignored. But such a member may only hang, and if some members do
+   * not hold the application's state, a newcomer must know of those that do. G-8
    */
   #learnSuspectedHolders(now: number, records: readonly PushPullRecord[], from: Address): void {
     const { members } = this.#context;
@@ -99,10 +99,7 @@ export class PushPuller {
     const unknown = records.filter(
       ({ name, state }) => state === NODE_STATE.suspect && members.find(name) === undefined,
     );
-    if (unknown.length === 0) return;
-    const listed = records.map(recordedMember);
-    const seeds = listed.filter(({ address }) => isSameAddress(address, from));
-    if ((seeds.length > 0 ? seeds : listed).every(holds)) return;
+    if (unknown.length === 0 || records.map(recordedMember).every(holds)) return;
     for (const record of unknown)
       if (holds(recordedMember(record))) this.#membership.learnAlive(now, aliveOf(record), from);
   }
