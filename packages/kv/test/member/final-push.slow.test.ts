@@ -184,8 +184,50 @@ test.each([
   for (const view of views(peer))
     expect([await view.get('k1'), await view.get('new')]).toEqual(['new', 1]);
   expect(await peer.kv.values().get('k2')).toBeUndefined();
-  expect(await Promise.all(['c1', 'c2'].map((key) => peer.kv.counter(key).value()))).toEqual([2, 0]);
+  expect(await Promise.all(['c1', 'c2'].map((key) => peer.kv.counter(key).value()))).toEqual([
+    2, 0,
+  ]);
   // A full state has more than 1 MB.
   expect(bytes).toBeGreaterThan(0);
   expect(bytes).toBeLessThan(100_000);
 });
+
+test('a peer confirms nothing after its leave, even if gossip has not told of that', async () => {
+  c = new TestCluster(1, { mode: 'hashicorp' });
+  const [writer, peer] = await c.startMany(2, { config });
+  await writer.kv.values().set('k', 1);
+  await c.runtime.runFor(3000);
+  const partition = c.network.partition([writer.ip], [peer.ip]);
+  peer.kv.memberlist.leave().catch(() => {});
+  await c.runtime.runFor(300);
+  const port = gossipPortOf(writer.kv.memberlist);
+  const { pullState } = port;
+  port.pullState = (from, options) => {
+    partition[Symbol.dispose]();
+    return pullState(from, options);
+  };
+  await expect(c.settle(writer.kv.leave({ strict: true }))).rejects.toMatchObject({
+    code: 'ML_KV_HANDOVER',
+  });
+});
+
+test.each([1, 2, 3, 4])(
+  'observers of one codec confirm values in time while its writer hangs (seed %i)',
+  async (seed) => {
+    c = new TestCluster(seed);
+    const [owner, writer, ...observers] = await c.startMany(5, { config });
+    for (const { kv } of [writer, ...observers]) portOf(kv).observe(mapCodec);
+    await put(c, owner, 'ring', 'a', 1);
+    await c.runtime.runFor(3000);
+    const partition = c.network.partition(
+      [writer.ip],
+      [owner.ip, ...observers.map(({ ip }) => ip)],
+    );
+    await writer.kv.values().set('k', 1);
+    await c.runtime.runFor(900);
+    partition[Symbol.dispose]();
+    c.network.pause(owner.ip);
+    await c.settle(writer.kv[Symbol.asyncDispose]());
+    expect(warnings()).toEqual([]);
+  },
+);

@@ -166,7 +166,8 @@ class FinalPush {
       this.#pushedTo.add(peer);
       // Asks again to confirm the push. The answer to the push itself proves nothing, because a peer answers a
       // push/pull before it merges it.
-      await this.#lacksSome(peer, await this.#exchange(peer, this.#unconfirmed.keys()));
+      const rest = differences && (await this.#exchange(peer, this.#unconfirmed.keys()));
+      await this.#lacksSome(peer, rest);
     } catch (error) {
       if (this.#parts.signal.aborted) return;
       this.#problem = errorMessage(error);
