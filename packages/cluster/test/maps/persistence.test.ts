@@ -261,6 +261,18 @@ test('a cluster can move away from a database that is down', async () => {
   expect(next.contents.rows.size).toBe(1);
 });
 
+test('members that started during an outage save their writes within 2 s of its end', async () => {
+  const { world, store, processes, settle, wait } = await started(['a']);
+  store.isDown = true;
+  const heirs = await world.start(['b', 'c'], { persist: { store } });
+  await settle(Promise.all(heirs.map(({ cluster }, at) => cluster.map('m').set(`${at}`, 1))));
+  await wait(1);
+  await settle(processes[0].cluster.shutdown());
+  store.isDown = false;
+  await wait(2);
+  expect(store.contents.rows.size).toBe(2);
+});
+
 test('after a clock was a year ahead, new writes beat the stored ones, even before those are loaded', async () => {
   const { maps, store, processes, settle, wait, coldStart } = await started(['a']);
   processes[0].setSkewMs(365 * 86_400_000);

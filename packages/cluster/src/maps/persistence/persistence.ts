@@ -238,7 +238,8 @@ export class Persistence {
       onLoss: () => this.#reconciler.reclaim(this.#state()),
       flush: async (needsNewSave) => {
         const { writer } = this.#parts;
-        if (this.guard.isQuarantined) return;
+        // A member that started during an outage serves before its first save, which may wait for the peer that asks.
+        if (this.guard.isQuarantined || (this.isRestored && writer.generation === 0)) return;
         await writer.flush();
         if (needsNewSave && writer.generation > 0) await writer.save([]);
       },
