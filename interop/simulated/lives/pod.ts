@@ -176,7 +176,8 @@ export class Pod implements Process {
   /** Whether the manual's exception for new pods that outnumber the old ones applies to this pod. If so, it is reported. */
   #isOutnumbering(): boolean {
     const world = this.#world;
-    const { policy, running, setup } = world;
+    const { running, setup } = world;
+    const policy = this.#recentPolicy;
     const isNew = ({ ip }: Pod) => policy?.ips.includes(ip) === true;
     const listed = setup.seedCount > 0 ? running.filter(({ isSeed }) => isSeed) : running;
     const newcomers = listed.filter(isNew).length;
@@ -192,7 +193,7 @@ export class Pod implements Process {
         detail: `${newcomers} against ${oldCount}`,
       });
       // The two clusters are as the sides of a partition.
-      world.fault(policy.untilMs - world.now);
+      world.fault(Math.max(policy.untilMs - world.now, DIAL_MS));
       return true;
     }
     return false;
@@ -225,6 +226,12 @@ export class Pod implements Process {
     }
   }
 
+  /** The network policy that is in force, or may have blocked a dial that has not timed out yet. */
+  get #recentPolicy(): World['policy'] {
+    const { now, lastPolicy } = this.#world;
+    return lastPolicy && now < lastPolicy.untilMs + DIAL_MS ? lastPolicy : undefined;
+  }
+
   #lists({ ip }: Pod): boolean {
     return this.#kv?.memberlist.members().some(({ address }) => address.host === ip) === true;
   }
@@ -237,8 +244,8 @@ export class Pod implements Process {
 
   /** False if this pod hangs, if a policy has kept it from the running seeds until just now, or if its lookups have not shown one in time. */
   #couldDialSeeds(): boolean {
-    const { running, now, lastPolicy } = this.#world;
-    const policy = lastPolicy && now < lastPolicy.untilMs + DIAL_MS ? lastPolicy : undefined;
+    const { running, now } = this.#world;
+    const policy = this.#recentPolicy;
     const isBlocked = ({ ip }: Pod) => policy?.ips.includes(ip) !== policy?.ips.includes(this.ip);
     const seeds = running.filter((pod) => pod.isSeed && !isBlocked(pod) && !pod.runtime.paused);
     if (this.runtime.paused || seeds.length === 0) return false;
