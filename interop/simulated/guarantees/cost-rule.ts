@@ -21,11 +21,15 @@ const WRITE_BYTES = 1600;
 /** For one run without Go members. */
 export function costRule(writeIntervalMs: number): Rule {
   const windows = new Map<Observed, { ageMs: number; bytes: number }[]>();
-  const perMember = BUDGET.perMember + (WRITE_BYTES * 1000) / writeIntervalMs;
   return {
     text: 'a fault does not multiply the traffic of heartbeats',
     *judge({ network }) {
       const running = network.processes.filter(({ owner }) => owner.ending === undefined);
+      // If few members accept connections, they get the copies of writes that would have gone to the others.
+      const areFewDialable =
+        2 * running.filter((one) => network.isDialable(one)).length < running.length;
+      const writeBytes = areFewDialable ? 2 * WRITE_BYTES : WRITE_BYTES;
+      const perMember = BUDGET.perMember + (writeBytes * 1000) / writeIntervalMs;
       const maxBytes = ((BUDGET.base + perMember * running.length) * WINDOW_MS) / 1000;
       for (const one of running) {
         // worker.mjs counts them.

@@ -155,6 +155,11 @@ export class Connectivity {
     return this.#now - (gone.lifetime.endMs ?? 0);
   }
 
+  /** Whether another process can dial this one. */
+  isDialable(target: Observed): boolean {
+    return this.#awake.some((one) => one !== target && this.#canDial(one, target));
+  }
+
   /** Whether no other process can dial this one, although it can dial all of them and they are responsive. */
   isUnreachable(target: Observed): boolean {
     // Peers of `joinCluster()` that have once dialled each other go on over the connections of either side.
