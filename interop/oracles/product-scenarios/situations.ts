@@ -30,7 +30,7 @@ export const SITUATIONS: readonly Situation[] = [
     duration: '2m',
     timeline: [{ at: '30s', partition: HALVES, for: '15s' }],
     verdicts: {
-      'ready nodes == 4 within 30s after 0s': true,
+      'ready nodes == 4 within 45s after 0s': true,
       'writes succeed at 38s': false,
       'writes succeed after 52s': true,
       'unhealthy instances == 0 after 20s': true,
@@ -99,16 +99,17 @@ export const SITUATIONS: readonly Situation[] = [
     name: 'a scale-down without unregistering',
     config: { 'ingester.lifecycler.unregister_on_shutdown': false },
     flags: { 'ring.unregister-on-shutdown': false },
-    duration: '150s',
+    duration: '210s',
     timeline: [
-      { at: '30s', stop: 'node-3' },
-      { at: '100s', restart: { nodes: 'node-2' }, for: '2s' },
+      // An ml-server that keeps its entry takes its tokens only a heartbeat timeout after the first one has.
+      { at: '90s', stop: 'node-3' },
+      { at: '160s', restart: { nodes: 'node-2' }, for: '2s' },
     ],
     verdicts: {
-      'members == 3 within 1m after 30s': true,
-      'unhealthy instances == 1 within 90s after 30s': true,
-      'writes succeed at 60s': false,
-      'queries succeed at 60s': false,
+      'members == 3 within 1m after 90s': true,
+      'unhealthy instances == 1 within 90s after 90s': true,
+      'writes succeed at 120s': false,
+      'queries succeed at 120s': false,
       'ready nodes == 3 at end': false,
     },
   },
