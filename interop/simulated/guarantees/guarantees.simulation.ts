@@ -42,6 +42,7 @@ const REGRESSIONS = [
   1_799_416_480, // a newcomer lacks an entry that only its unreachable instance and an observer have
   1_799_416_699, // an observer has dropped the entry of an unreachable instance
   1_799_500_546, // two of 13 members accept connections, and get all copies of the others' writes
+  1_799_500_883, // a crashed instance's last heartbeat arrives late, and the new owner cannot ask one member
 ];
 const SEEDS = new Set([
   ...Array.from({ length: 16 }, (_, at) => at + 1),

@@ -160,6 +160,11 @@ export class Connectivity {
     return this.#awake.some((one) => one !== target && this.#canDial(one, target));
   }
 
+  /** Whether the link between two processes is broken in either direction. */
+  isLinkBroken(a: Observed, b: Observed): boolean {
+    return !(this.#canDial(a, b) && this.#canDial(b, a));
+  }
+
   /** Whether no other process can dial this one, although it can dial all of them and they are responsive. */
   isUnreachable(target: Observed): boolean {
     // Peers of `joinCluster()` that have once dialled each other go on over the connections of either side.

@@ -37,7 +37,12 @@ export const TASK_RULES: readonly Rule[] = [
         const lost = network.processes.filter((one) => !heard.has(one)).length;
         for (const key of dueKeys(viewer, side).filter((one) => lacksTask(one, viewer, side))) {
           const text = `${key} had no task near ${viewer.id}, with ${lost} processes lost,`;
-          yield { ...wrong(text, failoverMs(viewer)), isNew: isAwaitedAgain(key, side) };
+          const isDelayed = side.some(
+            ({ member, waiting }) =>
+              waiting.has(key) && side.some((other) => network.isLinkBroken(member, other.member)),
+          );
+          const limitMs = failoverMs(viewer) + (isDelayed ? SILENCE_MS : 0);
+          yield { ...wrong(text, limitMs), isNew: isAwaitedAgain(key, side) };
         }
       }
     },
