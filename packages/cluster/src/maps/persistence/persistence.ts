@@ -238,7 +238,8 @@ export class Persistence {
       onLoss: () => this.#reconciler.reclaim(this.#state()),
       flush: async (needsNewSave) => {
         const { writer } = this.#parts;
-        // A member that started during an outage serves before its first save, which may wait for the peer that asks.
+        // A member that has never saved, because it started during an outage, answers at once. Before its first save it
+        // asks its peers to flush, so two such members would otherwise wait for each other.
         if (this.guard.isQuarantined || (this.isRestored && writer.generation === 0)) return;
         await writer.flush();
         if (needsNewSave && writer.generation > 0) await writer.save([]);

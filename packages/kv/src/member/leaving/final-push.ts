@@ -184,7 +184,10 @@ class FinalPush {
     return untilAborted(digests.exchangeKeys(peer, keys, exchange), signal, WHAT);
   }
 
-  /** Confirms what the peer holds, by the differences or else by its full state. */
+  /**
+   * Marks what the peer holds as confirmed, and returns whether it lacks anything. Without `differences`, it pulls the
+   * peer's full state to find that out.
+   */
   async #lacksSome(peer: Member, differences: Differences | undefined): Promise<boolean> {
     const { memberlist, runtime, signal } = this.#parts;
     const state =
