@@ -113,6 +113,42 @@ test.each([
   },
 );
 
+/** Writes shares as another process would have, from `[added, taken]` by name. */
+async function putShares({ kv }, amounts) {
+  const shares = Object.entries(amounts).map(([name, [added, taken]]) => [name, { added, taken }]);
+  await kv.client(counterCodec).cas('usage', () => new CounterShares(new Map(shares)));
+  await run(5000);
+}
+
+test('an old file does not bring back a share of 0.11.0 that has crossed one delete, but not the next', async () => {
+  const [biller, writer] = await cluster.startMany(2);
+  const withFile = { more: { valuesFile: memoryFile(), join: [biller.ip] } };
+  const old = await cluster.start(withFile);
+  await putShares(writer, { 'web-1-1700000000000': [5, 2] });
+  await biller.kv.counter('usage').delete();
+  await putShares(writer, { 'web-1-1700000000000': [21, 2] });
+  expect(await sumAt(old)).toBe(16);
+  await cluster.settle(old.kv.shutdown());
+  await biller.kv.counter('usage').delete();
+  await run(120_000);
+  await forgetAmounts(biller);
+  const restarted = await cluster.start(withFile);
+  await run(5000);
+  expect(await Promise.all([biller, writer, restarted].map(sumAt))).toEqual([0, 0, 0]);
+});
+
+test('an addition stays after it has crossed the delete of a share that its offset had cancelled', async () => {
+  const [biller, writer] = await cluster.startMany(2);
+  await writer.kv.counter('usage').add(1);
+  await putShares(writer, { 'web.1': [5, 0], '~web.1': [0, 5] });
+  await biller.kv.counter('usage').delete();
+  await putShares(writer, { 'web.1': [21, 0] });
+  await forgetAmounts(biller);
+  const newcomer = await cluster.start({ more: { join: [biller.ip] } });
+  await run(65_000);
+  expect(await Promise.all([biller, writer, newcomer].map(sumAt))).toEqual([16, 16, 16]);
+});
+
 test.each([
   { name: 'web-1-1700000000000', deletes: 1 },
   { name: 'web-1-1700000000000', deletes: 2 },
@@ -121,11 +157,7 @@ test.each([
   'an addition to $name stays after it has crossed $deletes deletes',
   async ({ name, deletes }) => {
     const [biller, writer] = await cluster.startMany(2);
-    const grow = async (added) => {
-      const shares = new CounterShares(new Map([[name, { added, taken: 0 }]]));
-      await writer.kv.client(counterCodec).cas('usage', () => shares);
-      await run(5000);
-    };
+    const grow = (added) => putShares(writer, { [name]: [added, 0] });
     await grow(1);
     for (const at of range(deletes)) {
       await biller.kv.counter('usage').delete();
