@@ -28,10 +28,10 @@ export function costRule(writeIntervalMs: number): Rule {
       // If few members accept connections, they get the copies of writes that would have gone to the others.
       const areFewDialable =
         2 * running.filter((one) => network.isDialable(one)).length < running.length;
-      const writeBytes = areFewDialable ? 2 * WRITE_BYTES : WRITE_BYTES;
-      const perMember = BUDGET.perMember + (writeBytes * 1000) / writeIntervalMs;
-      const maxBytes = ((BUDGET.base + perMember * running.length) * WINDOW_MS) / 1000;
       for (const one of running) {
+        const writeBytes = (areFewDialable && network.isDialable(one) ? 2 : 1) * WRITE_BYTES;
+        const perMember = BUDGET.perMember + (writeBytes * 1000) / writeIntervalMs;
+        const maxBytes = ((BUDGET.base + perMember * running.length) * WINDOW_MS) / 1000;
         // worker.mjs counts them.
         const bytes = Object(one.joins.kv).received?.bytes ?? 0;
         const ageMs = network.ageMs(one);
