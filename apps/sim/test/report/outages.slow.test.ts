@@ -90,6 +90,20 @@ timeline: [{ at: 65s, kill: distributor-0 }]`);
   expect(times(outages.writes)).toEqual([[65, 70]]);
 });
 
+test.each([
+  ['1s', '{ at: 10s, link: { latency: 40ms } }', []],
+  ['15s', '{ at: 10s, link: { latency: 40ms } }', []],
+  ['1s', '{ at: 10s, pause: all, for: 20s }', [[1, expect.toSatisfy((s) => s >= 30)]]],
+])(
+  'the cold start of ml-servers is an outage only if a fault prolongs it: every %s, %s',
+  async (sample, fault, periods) => {
+    const { outages } = await run(
+      `nodes: 3\nduration: 1m\nsample: ${sample}\ntimeline: [${fault}]`,
+    );
+    expect(times(outages.writes)).toEqual(periods);
+  },
+);
+
 test('periods beyond the first thousand are counted', () => {
   const log = new PeriodLog();
   for (let ms = 0; ms < 2010; ms++) log.see(ms, ms % 2 === 0 ? { rank: 0 } : undefined);
