@@ -13,6 +13,8 @@ const NO_REJOIN = 'cluster.rejoin_interval=0s';
 /** The ring then trusts the clocks. */
 const AS_DSKIT = 'ring.join_foreign=true';
 const HASTY = 'gossip.suspicion_mult=1';
+/** A suspicion then ends within an outage of 4 s. With the default probes, deaths in a short outage depend on the seed. */
+const SHORT_SUSPICION = [HASTY, 'gossip.probe_interval=2s', 'gossip.probe_timeout=1s'];
 
 /** One way to break each scenario that is cheap to run. */
 export const BREAKS: readonly Break[] = [
@@ -49,12 +51,7 @@ export const BREAKS: readonly Break[] = [
     set: [NO_REJOIN, 'memberlist.max_join_retries=1'],
     fails: 'all views equal after 90s',
   },
-  {
-    scenario: 'flapping-link',
-    // The suspicion must be shorter than an outage of 4 s, or deaths depend on the seed.
-    set: [HASTY, 'gossip.probe_interval=2s', 'gossip.probe_timeout=1s'],
-    fails: 'deaths <= 2',
-  },
+  { scenario: 'flapping-link', set: SHORT_SUSPICION, fails: 'deaths <= 2' },
   { scenario: 'gc-pauses', set: [HASTY], fails: 'deaths <= 2' },
   {
     scenario: 'heartbeat-from-the-future',
@@ -115,7 +112,7 @@ export const BREAKS: readonly Break[] = [
     replace: ['timeline:', 'timeline:\n  - { at: 50s, dns: { fault: empty } }'],
     fails: 'instances == 12 on all nodes within 15s after heal',
   },
-  { scenario: 'short-partition', set: [HASTY], fails: 'deaths == 0' },
+  { scenario: 'short-partition', set: SHORT_SUSPICION, fails: 'deaths == 0' },
   {
     scenario: 'stale-dns-islands',
     set: [NO_REJOIN, 'memberlist.max_join_retries=1'],
