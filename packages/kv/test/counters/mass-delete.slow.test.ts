@@ -137,6 +137,23 @@ test('an old file does not bring back a share of 0.11.0 that has crossed one del
   expect(await Promise.all([biller, writer, restarted].map(sumAt))).toEqual([0, 0, 0]);
 });
 
+test('an old file does not bring back a share whose offset has since cancelled it', async () => {
+  const [biller, writer] = await cluster.startMany(2);
+  const withFile = { more: { valuesFile: memoryFile(), join: [biller.ip] } };
+  const old = await cluster.start(withFile);
+  await putShares(writer, { 'web.1': [5, 0], '~web.1': [0, 3] });
+  expect(await sumAt(old)).toBe(2);
+  await cluster.settle(old.kv.shutdown());
+  await putShares(writer, { 'web.1': [5, 0], '~web.1': [0, 5] });
+  await writer.kv.counter('usage').add(1);
+  await writer.kv.counter('usage').delete();
+  await run(120_000);
+  await forgetAmounts(biller);
+  const restarted = await cluster.start(withFile);
+  await run(5000);
+  expect(await Promise.all([biller, writer, restarted].map(sumAt))).toEqual([0, 0, 0]);
+});
+
 test('an addition stays after it has crossed the delete of a share that its offset had cancelled', async () => {
   const [biller, writer] = await cluster.startMany(2);
   await writer.kv.counter('usage').add(1);
