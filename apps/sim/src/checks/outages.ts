@@ -4,14 +4,11 @@ import { PeriodLog, type Periods } from './periods.ts';
 /** When writes and queries failed. A path is absent if the scenario lacks the nodes that serve it. */
 export type Outages = Readonly<Partial<Record<RequestPath, Periods>>>;
 
-/**
- * Collects the outages of a run, whatever it asserts. Failures during a new cluster's start do not count. The start ends
- * when the cluster serves with all its nodes ready, or when a request fails after a fault.
- */
+/** Collects the outages of a run, whatever it asserts. A new cluster has none until it serves with all its nodes ready. */
 export class OutageLog {
   readonly #paths = new Map<
     RequestPath,
-    { log: PeriodLog; hasServed: boolean; isStarting: boolean }
+    { log: PeriodLog; hasServed: boolean; hasFormed: boolean; lastFailureMs: number }
   >();
   readonly #coldStartMs: number;
 
@@ -34,13 +31,15 @@ export class OutageLog {
     const known = this.#paths.get(path) ?? {
       log: new PeriodLog(),
       hasServed: false,
-      isStarting: true,
+      hasFormed: false,
+      lastFailureMs: -1,
     };
-    if (outage !== undefined && hadFault && atMs >= this.#coldStartMs) known.isStarting = false;
-    if (outage === undefined && known.isStarting) {
+    if (outage !== undefined) known.lastFailureMs = atMs;
+    const mayBeDueToFault = hadFault && known.lastFailureMs >= this.#coldStartMs;
+    if (outage === undefined && !mayBeDueToFault && !known.hasFormed) {
       if (!known.hasServed || !isForming) known.log = new PeriodLog();
       known.hasServed = true;
-      known.isStarting = isForming;
+      known.hasFormed = !isForming;
     }
     known.log.see(atMs, outage && { rank: outage.share, share: outage.share, text: outage.reason });
     this.#paths.set(path, known);

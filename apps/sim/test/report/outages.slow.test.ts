@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import { OutageLog } from '../../src/checks/outages.ts';
 import { PeriodLog, periodLines } from '../../src/checks/periods.ts';
 import { readScenario, runScenario } from '../../src/index.ts';
 import { runJson } from '../../src/report/json.ts';
@@ -103,6 +104,32 @@ test.each([
     expect(times(outages.writes)).toEqual(periods);
   },
 );
+
+test.each([
+  'product: ml-server',
+  'start: { spread: 40s }\nconfig: { ring: { replication_factor: 3 } }',
+])('a cold start is no outage with %s', async (line) => {
+  const { outages } = await run(
+    `${line}\nnodes: 3\nduration: 2m\ntimeline: [{ at: 10s, link: { latency: 40ms } }]`,
+  );
+  expect(times(outages.writes)).toEqual([]);
+});
+
+test("an early outage of a product counts if only the nodes' groups name the product", async () => {
+  const { outages } = await run(`nodes:
+  - { product: pyroscope, component: ingester, count: 3 }
+  - { product: pyroscope, component: distributor }
+duration: 1m
+timeline: [{ at: 10s, pause: node-0, for: 2s }]`);
+  expect(times(outages.writes)).toContainEqual([10, 12]);
+});
+
+test('failures count if a fault that began at the start ends just before the first success', () => {
+  const log = new OutageLog(0);
+  log.see('writes', 15_000, { share: 1, reason: 'paused' }, { hadFault: false, isForming: true });
+  log.see('writes', 40_000, undefined, { hadFault: true, isForming: false });
+  expect(times(log.result().writes)).toEqual([[15, 40]]);
+});
 
 test('periods beyond the first thousand are counted', () => {
   const log = new PeriodLog();
