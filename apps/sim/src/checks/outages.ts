@@ -12,7 +12,7 @@ export class OutageLog {
   >();
   readonly #coldStartMs: number;
 
-  /** @param coldStartMs how long the cluster cannot serve even without faults, so that no failure until then is due to one. */
+  /** @param coldStartMs how long a healthy cluster needs to start. Earlier failures are not attributed to a fault. */
   constructor(coldStartMs: number) {
     this.#coldStartMs = coldStartMs;
   }

@@ -13,7 +13,7 @@ const NO_REJOIN = 'cluster.rejoin_interval=0s';
 /** The ring then trusts the clocks. */
 const AS_DSKIT = 'ring.join_foreign=true';
 const HASTY = 'gossip.suspicion_mult=1';
-/** A suspicion then ends within an outage of 4 s. With the default probes, deaths in a short outage depend on the seed. */
+/** Makes the suspicion timeout shorter than an outage of 4 s. With `HASTY` alone, only some seeds cause a death. */
 const SHORT_SUSPICION = [HASTY, 'gossip.probe_interval=2s', 'gossip.probe_timeout=1s'];
 
 /** One way to break each scenario that is cheap to run. */
