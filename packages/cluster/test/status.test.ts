@@ -1,4 +1,5 @@
 import { StaticResolver } from '@ml/dns-discovery/testing';
+import { sleep } from '@ml/runtime';
 import { describe, expect, test } from 'vitest';
 import { type ClusterObserver, observeCluster } from '../src/health/observer.ts';
 import { parseReport } from '../src/health/report.ts';
@@ -19,6 +20,26 @@ describe('the status', () => {
       code: 'joining',
       message: expect.stringMatching(/at 10\.9\.9\.9:7946;.* last error: \w+/),
     });
+  });
+
+  test('stays ready when a peer joins just after the member has found itself alone', async () => {
+    const world = new World();
+    const { runtime, network } = world;
+    const host = '127.0.0.1';
+    const start = (port, options) =>
+      world.startOne(`p${port}`, { transport: network.transport({ host, port }), ...options });
+    // Lookups of different lengths end the wait between two polls of the search.
+    let lookups = 1;
+    const resolver = { lookupAddresses: () => sleep(runtime, 30 * ++lookups).then(() => [host]) };
+    const { cluster } = await runtime.settle(start(7946, { join: ['dns+shop:7946'], resolver }));
+    await runtime.runUntil(() => cluster.status().ready, { limitMs: 1000 });
+    const second = start(7947, { join: [host] });
+    const endsAt = runtime.now + 1000;
+    await runtime.runUntil(() => !cluster.status().ready || runtime.now >= endsAt, {
+      limitMs: 2000,
+    });
+    expect(cluster.status().reasons).toEqual([]);
+    expect(cluster.members).toContainEqual((await second).cluster.self);
   });
 
   test('stays ready but is unhealthy while a link is broken', async () => {
