@@ -79,11 +79,20 @@ async function start(): Promise<Started> {
 
 report({ isStarting: true });
 const { handle, check } = await start();
-const poll = (): Promise<void> =>
-  check().then(
-    (members) => report({ status: { members } }),
-    (error) => report({ status: { members: 0, reason: errorMessage(error) } }),
-  );
+let hasAnswered = false;
+
+async function poll(): Promise<void> {
+  const hadAnswered = hasAnswered;
+  try {
+    report({ status: { members: await check() } });
+    hasAnswered = true;
+  } catch (error) {
+    // A rejection waits for a timer, so the first answer can overtake an earlier check. That is no lapse.
+    if (hadAnswered === hasAnswered)
+      report({ status: { members: 0, reason: errorMessage(error) } });
+  }
+}
+
 const timer = setInterval(poll, 250);
 process.once('SIGTERM', async () => {
   clearInterval(timer);
