@@ -42,6 +42,25 @@ describe('the status', () => {
     expect(cluster.members).toContainEqual((await second).cluster.self);
   });
 
+  test('stays ready if its first peer then tells it of a member that hangs', async () => {
+    const world = new World();
+    const { runtime } = world;
+    const [peer, hung] = await world.start(['peer', 'hung']);
+    let lookups = 1;
+    const resolver = {
+      lookupAddresses: () => sleep(runtime, Math.min(90, 30 * ++lookups)).then(() => ['10.0.0.3']),
+    };
+    const starting = world.startOne('lone', { join: ['dns+shop:7946'], resolver });
+    const { cluster } = await runtime.settle(starting);
+    await runtime.runFor(11_000);
+    hung.freeze();
+    await runtime.runUntil(() => cluster.kv.waitingFor === undefined, { limitMs: 10_000 });
+    expect(cluster.status().ready).toBe(true);
+    void peer.cluster.kv.memberlist.join([cluster.address]);
+    await runtime.runFor(150);
+    expect(cluster.status()).toMatchObject({ ready: true, members: 2 });
+  });
+
   test('stays ready but is unhealthy while a link is broken', async () => {
     const world = new World();
     const [a, b, c] = await world.start(['a', 'b', 'c']);

@@ -13,14 +13,15 @@ export class LagReporter implements Feature {
   readonly #context: FeatureContext;
   /** When each member that is in an episode was last busy. */
   readonly #busyAt = new Map<string, number>();
-  readonly #search: { readonly hasEnded: boolean };
+  readonly #hasLoaded: () => boolean;
   /** Whether this member has been ready. It then stays ready even if it hears of a new member that has not answered. */
   #wasReady: boolean = false;
 
-  constructor(context: FeatureContext, search: { readonly hasEnded: boolean }) {
+  /** @param hasLoaded whether the member has found its cluster and has the maps */
+  constructor(context: FeatureContext, hasLoaded: () => boolean) {
     const { members, metrics, signal } = context;
     this.#context = context;
-    this.#search = search;
+    this.#hasLoaded = hasLoaded;
     members.health.watchTicks((now) => this.#logEpisodes(now));
     metrics.gauge({
       name: 'ml_cluster_member_lag_seconds',
@@ -38,7 +39,7 @@ export class LagReporter implements Feature {
   notReady(): NotReady | undefined {
     const { holder } = this.#context.members.health.core;
     const id = holder.hasMetAll || this.#wasReady ? undefined : holder.unmet;
-    this.#wasReady ||= id === undefined && this.#search.hasEnded;
+    this.#wasReady ||= id === undefined && this.#hasLoaded();
     if (id === undefined) return undefined;
     return { code: 'joining', message: `the other members count ${id}, which has not answered` };
   }
