@@ -87,7 +87,8 @@ async function poll(): Promise<void> {
     report({ status: { members: await check() } });
     hasAnswered = true;
   } catch (error) {
-    // A rejection waits for a timer, so the first answer can overtake an earlier check. That is no lapse.
+    // A failing check rejects only at its timeout, possibly after a later check has first found the member ready.
+    // Reporting that outdated failure would make the member seem to have become unready.
     if (hadAnswered === hasAnswered)
       report({ status: { members: 0, reason: errorMessage(error) } });
   }

@@ -28,7 +28,7 @@ describe('the status', () => {
     const host = '127.0.0.1';
     const start = (port, options) =>
       world.startOne(`p${port}`, { transport: network.transport({ host, port }), ...options });
-    // Lookups of different lengths end the wait between two polls of the search.
+    // Each DNS lookup is slower than the last, so the member finds itself alone between two of its 100 ms polls.
     let lookups = 1;
     const resolver = { lookupAddresses: () => sleep(runtime, 30 * ++lookups).then(() => [host]) };
     const { cluster } = await runtime.settle(start(7946, { join: ['dns+shop:7946'], resolver }));

@@ -4,7 +4,10 @@ import { PeriodLog, type Periods } from './periods.ts';
 /** When writes and queries failed. A path is absent if the scenario lacks the nodes that serve it. */
 export type Outages = Readonly<Partial<Record<RequestPath, Periods>>>;
 
-/** Collects the outages of a run, whatever it asserts. A new cluster has none until it serves with all its nodes ready. */
+/**
+ * Collects the outages of a run, even if no assertion needs them. Failures before a new cluster first serves with all its
+ * nodes ready do not count, unless a fault may have caused them.
+ */
 export class OutageLog {
   readonly #paths = new Map<
     RequestPath,
