@@ -52,16 +52,21 @@ async function runScenarios(): Promise<void> {
   }
 }
 
-await runScenarios();
-// These measure no latency, so they can run side by side.
-const checks = Object.entries(CHECKS).filter(([name]) => names.includes(name));
-await Promise.all(
-  checks.map(([name, check]) =>
-    check().then(
-      () => report(name, []),
-      (error: unknown) => report(name, [errorMessage(error)]),
+async function runChecks(isChosen: (name: string) => boolean): Promise<void> {
+  const checks = Object.entries(CHECKS).filter(([name]) => names.includes(name) && isChosen(name));
+  await Promise.all(
+    checks.map(([name, check]) =>
+      check().then(
+        () => report(name, []),
+        (error: unknown) => report(name, [errorMessage(error)]),
+      ),
     ),
-  ),
-);
+  );
+}
+
+await runScenarios();
+// The observer's verdict depends on probes with timeouts. The other checks measure no latency, so they run side by side.
+await runChecks((name) => name === 'observer');
+await runChecks((name) => name !== 'observer');
 console.log(`${new Set(names).size - failed} passed, ${failed} failed`);
 process.exitCode = failed > 0 ? 1 : 0;
