@@ -76,6 +76,28 @@ describe('a member that is behind, G-78', () => {
     }
   });
 
+  test.each([1, 2, 3])('refutes again if a member misses the gossip (seed %i)', async (seed) => {
+    await using cluster = new Cluster({ seed, config: gossipPresets.dskit });
+    const idle = [...(await cluster.grow(4))];
+    const busy = await addBusy(cluster, { isMute: true });
+    const suspecting = () =>
+      idle.filter(({ memberlist }) =>
+        memberlist.members().some(({ name, state }) => name === 'busy' && state === 'suspect'),
+      );
+    busy.clog();
+    await cluster.until(() => suspecting().length === 4);
+    await cluster.until(() => suspecting().length < 4);
+    const [victim] = suspecting();
+    const others = idle.filter((node) => node !== victim).map(({ host }) => host);
+    {
+      using _cut = cluster.network.partition([victim.host], others);
+      await cluster.runFor(1400);
+    }
+    expect(suspecting()).toEqual([victim]);
+    await cluster.runFor(3000);
+    expect(suspecting()).toEqual([]);
+  });
+
   test('would blame the others if it did not know of its backlog', async () => {
     await using cluster = new Cluster({ config: gossipPresets.dskit });
     await cluster.grow(4);

@@ -215,6 +215,11 @@ export class Membership {
     this.#unrefuted = this.#reachability.isReachable ? undefined : incarnation;
   }
 
+  /** As `GossipCore.refuteAgain`. Like {@link defend}, it refutes nothing while nobody can reach this member. */
+  refuteAgain(): void {
+    if (this.#reachability.isReachable) this.#announceAgain(this.#refuter.next());
+  }
+
   /**
    * Declares a member dead whose process is known to have ended. The death is gossiped, and the member can still refute
    * it.
@@ -357,14 +362,14 @@ export class Membership {
     this.#emitDeath(now, entry, suspicion, undefined);
   }
 
-  /** Tells the other members that this one is alive, with an incarnation that refutes the accusation. */
-  #announceAgain(incarnation: number, accusation: Accusation): void {
+  /** Tells the other members that this one is alive, with an incarnation that refutes an accusation. Reports a new one. */
+  #announceAgain(incarnation: number, accusation?: Accusation): void {
     const { metrics } = this.#context;
     const { ownEntry } = this;
     if (ownEntry === undefined || this.#isLeaving) return;
     metrics.aliveMessages.inc();
     ownEntry.incarnation = incarnation;
-    this.#tell({ type: 'accused', member: memberOf(ownEntry), accusation });
+    if (accusation) this.#tell({ type: 'accused', member: memberOf(ownEntry), accusation });
     const { name, ip, address, meta, versions } = ownEntry.identity;
     const { port } = address;
     this.#spread({ type: 'alive', node: name, addr: ip, port, meta, versions, incarnation });
