@@ -1,6 +1,7 @@
 import { memoryMetrics } from '@ml/metrics';
 import { recordingLogger } from '@ml/runtime';
-import { describe, expect, test } from 'vitest';
+import type { Transport } from '@ml/transport';
+import { describe, expect, test, vi } from 'vitest';
 import { gossipPresets } from '../src/index.ts';
 import { Cluster, seen } from './cluster.ts';
 
@@ -14,7 +15,9 @@ async function addBusy(cluster, { isAware = true, isMute = false } = {}) {
   const onEvent = ({ type, member }) => {
     if (type === 'suspected' || type === 'died') blamed.push(`${member.name} ${type}`);
   };
+  let ownTransport: Transport;
   const extend = (transport) => {
+    ownTransport = transport;
     const listen = transport.listen.bind(transport);
     if (isAware) transport.backlogSince = () => since;
     const send = transport.sendPacket.bind(transport);
@@ -33,12 +36,15 @@ async function addBusy(cluster, { isAware = true, isMute = false } = {}) {
   };
   return {
     ...node,
+    transport: ownTransport,
     metrics,
     blamed,
     clog: () => setBacklog(cluster.now),
     drain: () => setBacklog(),
   };
 }
+
+const recordOfBusy = ({ memberlist }) => memberlist.members().find(({ name }) => name === 'busy');
 
 describe('a member that is behind, G-78', () => {
   test.each([1, 2, 3])(
@@ -80,22 +86,39 @@ describe('a member that is behind, G-78', () => {
     await using cluster = new Cluster({ seed, config: gossipPresets.dskit });
     const idle = [...(await cluster.grow(4))];
     const busy = await addBusy(cluster, { isMute: true });
-    const suspecting = () =>
-      idle.filter(({ memberlist }) =>
-        memberlist.members().some(({ name, state }) => name === 'busy' && state === 'suspect'),
-      );
+    const doubting = () => idle.filter((node) => recordOfBusy(node)?.state !== 'alive');
     busy.clog();
-    await cluster.until(() => suspecting().length === 4);
-    await cluster.until(() => suspecting().length < 4);
-    const [victim] = suspecting();
+    await cluster.until(() => doubting().length === 4);
+    await cluster.until(() => doubting().length < 4);
+    const [victim] = doubting();
     const others = idle.filter((node) => node !== victim).map(({ host }) => host);
     {
       using _cut = cluster.network.partition([victim.host], others);
       await cluster.runFor(1400);
     }
-    expect(suspecting()).toEqual([victim]);
+    expect(doubting()).toEqual([victim]);
     await cluster.runFor(3000);
-    expect(suspecting()).toEqual([]);
+    expect(doubting()).toEqual([]);
+  });
+
+  test.each([1, 2, 3])('refutes until three pushes have succeeded (seed %i)', async (seed) => {
+    await using cluster = new Cluster({ seed, config: gossipPresets.dskit });
+    const [idle] = await cluster.grow(4);
+    const busy = await addBusy(cluster, { isMute: true });
+    const { incarnation } = recordOfBusy(busy);
+    busy.clog();
+    await cluster.until(() => recordOfBusy(busy).incarnation > incarnation);
+    const dial = busy.transport.dial.bind(busy.transport);
+    const broken = vi.spyOn(busy.transport, 'dial').mockImplementation(async (...args) => {
+      const write = () => Promise.reject(new Error('reset by the peer'));
+      return Object.assign(await dial(...args), { write });
+    });
+    await cluster.runFor(7000);
+    broken.mockRestore();
+    const before = recordOfBusy(busy).incarnation;
+    expect(recordOfBusy(idle).state).toBe('suspect');
+    await cluster.runFor(7000);
+    expect(recordOfBusy(idle)).toMatchObject({ state: 'alive', incarnation: before + 3 });
   });
 
   test('would blame the others if it did not know of its backlog', async () => {

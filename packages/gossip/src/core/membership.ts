@@ -20,7 +20,7 @@ import { Refuter } from './refuter.ts';
 import { type Suspicion, Suspicions } from './suspicions.ts';
 
 /**
- * A member raises its incarnation by one for each accusation that it refutes, so it never rises this much between two
+ * A member raises its incarnation by one for each refutation, so it never rises this much between two
  * messages. An accusation further above the known incarnation must be forged. G-35
  */
 const MAX_JUMP = 2 ** 20;
@@ -362,7 +362,7 @@ export class Membership {
     this.#emitDeath(now, entry, suspicion, undefined);
   }
 
-  /** Tells the other members that this one is alive, with an incarnation that refutes an accusation. Reports a new one. */
+  /** Tells the other members that this one is alive, with a new incarnation. Emits `accused` if given an accusation. */
   #announceAgain(incarnation: number, accusation?: Accusation): void {
     const { metrics } = this.#context;
     const { ownEntry } = this;
