@@ -70,8 +70,12 @@ export class Pod implements Process {
     );
     world.changedAtMs = world.now;
     const [first, ...others] = world.running.filter(({ client }) => client !== undefined);
+    // A pod that is stopping still answers joins, and a fault may have kept writes from it.
+    const stopping = [...world.listed].filter(
+      ({ state, client }) => world.isDisturbed && state === 'stopping' && client !== undefined,
+    );
     const common = [...(first?.knows ?? [])].filter((one) =>
-      others.every(({ knows }) => knows.has(one)),
+      [...others, ...stopping].every(({ knows }) => knows.has(one)),
     );
     world.listed.add(this);
     this.#run(common).catch((error) => {
