@@ -44,6 +44,10 @@ test('a blocked pod that hears of the running ones by gossip waits for their sta
   expect([...(await live(library, setupOf(73))).violations]).toEqual([]);
 });
 
+test('the last old pod hands its writes to new pods that its fellow has found', async () => {
+  expect([...(await live(library, setupOf(1_799_556_384))).violations]).toEqual([]);
+});
+
 test('the only holder hangs behind seeds without values until it is declared dead', async () => {
   const { violations, undecidable } = await live(library, plainSetupOf(1010));
   expect([[...violations], undecidable]).toEqual([[], [UNDECIDABLE.hungHolders]]);

@@ -72,3 +72,23 @@ test('silent DNS holds the start for at most 10 seconds', async () => {
   await cluster.settled(keepJoined(async () => memberlist, joining(runtime, entry)));
   expect(cluster.now - startedAt).toBeLessThan(11_000);
 });
+
+test.each([1, 2, 3])(
+  'the member that merges two clusters tells its own side at once (seed %i)',
+  async (seed) => {
+    await using cluster = new Cluster({ seed });
+    const [far] = await cluster.grow(8);
+    const [dialler, fellow] = [await cluster.add('dialler'), await cluster.add('fellow')];
+    const entry = `${far.host}:7946,${fellow.host}:7946`;
+    {
+      using _cut = cluster.network.partition([dialler.host], [far.host]);
+      const { memberlist, runtime } = dialler;
+      await cluster.settled(keepJoined(async () => memberlist, joining(runtime, entry)));
+      await cluster.runFor(30_000);
+    }
+    expect(fellow.memberlist.memberCount).toBe(2);
+    await cluster.until(() => dialler.memberlist.memberCount === 10);
+    await cluster.runFor(20);
+    expect(fellow.memberlist.memberCount).toBe(10);
+  },
+);
