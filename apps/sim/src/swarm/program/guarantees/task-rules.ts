@@ -33,10 +33,13 @@ export const TASK_RULES: readonly Rule[] = [
       for (const viewer of workers.filter(({ isReady, call }) => isReady && !call?.isClosed)) {
         const heard = network.heardBy(viewer.member);
         const side = workers.filter(({ member }) => heard.has(member));
-        // Part of the text, so that a further crash starts the time anew: it may have hit the next owner.
-        const lost = network.processes.filter((one) => !heard.has(one)).length;
+        // Part of the text, so that a further crash or hang starts the time anew: it may have hit the next owner. A
+        // count would miss a hang that begins as another ends.
+        const lost = network.processes
+          .filter((one) => !heard.has(one))
+          .map(({ replica }) => replica.name);
         for (const key of dueKeys(viewer, side).filter((one) => lacksTask(one, viewer, side))) {
-          const text = `${key} had no task near ${viewer.id}, with ${lost} processes lost,`;
+          const text = `${key} had no task near ${viewer.id}, with [${lost.join(', ')}] lost,`;
           const isDelayed = side.some(
             ({ member, waiting }) =>
               waiting.has(key) && side.some((other) => network.isLinkBroken(member, other.member)),
