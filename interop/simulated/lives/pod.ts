@@ -74,8 +74,9 @@ export class Pod implements Process {
     const stopping = [...world.listed].filter(
       ({ state, client }) => world.isDisturbed && state === 'stopping' && client !== undefined,
     );
+    others.push(...stopping);
     const common = [...(first?.knows ?? [])].filter((one) =>
-      [...others, ...stopping].every(({ knows }) => knows.has(one)),
+      others.every(({ knows }) => knows.has(one)),
     );
     world.listed.add(this);
     this.#run(common).catch((error) => {

@@ -44,7 +44,7 @@ async function addBusy(cluster, { isAware = true, isMute = false } = {}) {
   };
 }
 
-const recordOfBusy = ({ memberlist }) => memberlist.members().find(({ name }) => name === 'busy');
+const recordOfBusy = ({ memberlist }) => memberlist.member('busy');
 
 describe('a member that is behind, G-78', () => {
   test.each([1, 2, 3])(
