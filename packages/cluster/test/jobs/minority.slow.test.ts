@@ -57,6 +57,15 @@ describe.each([
   );
 });
 
+test('a process without `join` waits behind a partition for those that list each other', async () => {
+  const { fleet, all, rivals, repeats, isWorking } = await start({
+    staticHostsOf: ({ name }) => (name === 'p3' ? [] : [1, 2, 3].map(hostOf)),
+  });
+  using _cut = fleet.isolate([all[2]]);
+  await fleet.wait(90);
+  expect([rivals, repeats(), isWorking()]).toEqual([[], [], true]);
+});
+
 test('newcomers do not outvote a majority that is cut off', async () => {
   const { fleet, all, rivals, repeats, isWorking } = await start({});
   using _cut = fleet.isolate(all.slice(1));

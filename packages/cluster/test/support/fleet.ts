@@ -16,6 +16,8 @@ export interface FleetOptions {
   readonly seed?: number;
   /** The hosts of a static join list. Default: a DNS name that lists the living processes. */
   readonly staticHosts?: readonly string[];
+  /** Replaces `staticHosts` with a list for each process. */
+  readonly staticHostsOf?: (process: Process) => readonly string[];
   /** Without options, the process does not call `once()`. Default: the default options. */
   readonly once?: (process: Process) => AnyOnceOptions | undefined;
   readonly metrics?: Registerer;
@@ -165,7 +167,8 @@ export class Process {
   }
 
   async join(): Promise<this> {
-    const { staticHosts, once = () => ({}), metrics, zoneOf, onStart } = this.#fleet.options;
+    const { staticHostsOf, once = () => ({}), metrics, zoneOf, onStart } = this.#fleet.options;
+    const staticHosts = staticHostsOf?.(this) ?? this.#fleet.options.staticHosts;
     const { clock, timers, random } = this.node;
     const persist = this.#fleet.options.persistOf?.(this);
     this.#cluster = await openCluster({

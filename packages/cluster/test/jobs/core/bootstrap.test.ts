@@ -40,6 +40,14 @@ describe('after a lost majority', () => {
     expect(a.core.consensus.shortfall(false)).toBeUndefined();
   });
 
+  test('a member that only the old leader has listed is not dropped by a fixed list that lacks it', () => {
+    const a = new Script('');
+    a.hear('b', { type: 'beacon', stage: 'proven', parent: '' });
+    a.hear('b', { type: 'snapshot', snapshot: snapshot('ab') });
+    a.wait(60_000);
+    expect(a.core.consensus.shortfall(false)).toMatchObject({ type: 'noQuorum', outsiders: ['b'] });
+  });
+
   test('a peer that was lost before it joined is dropped with its DNS record', () => {
     const a = new Script('b');
     a.isColdStart = true;
