@@ -110,7 +110,7 @@ export function decoder(
     reply: shape({ ...header, payload: reply }),
     leave: shape(header),
     release: shape(header),
-    seek: shape({ incarnation: integer, hasDocument: flag }),
+    seek: shape({ incarnation: integer, hasDocument: flag, position: optional(shape(position)) }),
     bye: shape({}),
     forget: shape({ names: list(text) }),
   };

@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import { tryShiftingPartitions } from './partitions.ts';
 import { tryFaults, tryGracefulChanges, tryHardConditions } from './trial.ts';
 
 // A sample. sweep.ts runs 2,000 seeds of each kind.
@@ -20,6 +21,14 @@ describe.each(['dns', 'static'] as const)('with %s discovery', (discovery) => {
     const { problems, story } = await tryHardConditions(seed, discovery);
     expect(problems, story.join('\n')).toEqual([]);
   });
+
+  test.each([...SEEDS, 16])(
+    'shifting partitions give a lock no second holder, seed %i',
+    async (seed) => {
+      const { problems, story } = await tryShiftingPartitions(seed, discovery);
+      expect(problems, story.join('\n')).toEqual([]);
+    },
+  );
 });
 
 test.each([355, 728])(

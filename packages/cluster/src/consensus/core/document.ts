@@ -26,6 +26,24 @@ export interface Document {
   readonly group: string;
   position: Position;
   configuration: Configuration;
+  /**
+   * The configuration that the entry `index` has replaced, until that entry is known to be committed. If it never is,
+   * the replaced configuration can still elect a leader.
+   */
+  replaced?: { readonly index: number; readonly configuration: Configuration } | undefined;
+}
+
+/** The configurations under which a document's group may be running. */
+export function configurationsOf(document: Document | undefined): Configuration[] {
+  return [document?.replaced, document].flatMap((each) => each?.configuration ?? []);
+}
+
+/** Moves a document on to an entry. The entry's configuration takes effect at once, before it is committed. */
+export function moveTo(document: Document, position: Position, { configuration }: Entry): void {
+  document.position = position;
+  if (configuration === undefined) return;
+  document.replaced = { index: position.index, configuration: document.configuration };
+  document.configuration = configuration;
 }
 
 /**

@@ -1,10 +1,10 @@
 import { type Configuration, isQuorum, type Member, minimumOf } from './configuration.ts';
 import type { Context } from './context.ts';
-import type { Entry, Proposer } from './document.ts';
+import { type Entry, moveTo, type Proposer } from './document.ts';
 import { Followers, LATE_MS, type Leadership } from './followers.ts';
 import type { GroupMessage, MessageOf } from './messages.ts';
 import type { PeerTable } from './peer-table.ts';
-import { type Joiner, reconfigure } from './reconfiguration.ts';
+import { type Joiner, mayRemoveUnreachable, reconfigure } from './reconfiguration.ts';
 
 /**
  * CheckQuorum: a leader that has not heard a majority for this long steps down. It has stopped renewing leases long before,
@@ -287,6 +287,11 @@ export class Leader {
           this.#joiners.has(member.id) ||
           this.#peers.isProbablyDead(member.id) ||
           (this.#followers.silenceMs(member) > REMOVE_MS && !options.isBusy?.(member.id))),
+      mayRemove: (voter) =>
+        this.#leavers.has(voter.id) ||
+        this.#joiners.has(voter.id) ||
+        this.#peers.isDead(voter.id) ||
+        mayRemoveUnreachable(this.#peers, current.members, voter),
       isGathering: time.now - this.#since < GATHER_MS,
       hasOutlivedOldRequests: time.now - this.#provenAt > OLD_REQUEST_LIFE_MS,
     });
@@ -297,8 +302,7 @@ export class Leader {
 
   #append(entry: Entry, isAwaited: boolean, awaitedBy?: ReadonlySet<string>): void {
     const { document, term } = this.#leadership;
-    document.position = { term, index: document.position.index + 1 };
-    document.configuration = entry.configuration ?? document.configuration;
+    moveTo(document, { term, index: document.position.index + 1 }, entry);
     if (isAwaited) this.#awaitedIndex = document.position.index;
     const isThrifty = this.#followers.publish(entry, this.#commitIndex, awaitedBy);
     this.#hedgeAt = isThrifty ? this.#context.time.now + HEDGE_MS : undefined;

@@ -52,8 +52,13 @@ export type GroupMessage = GroupBody & {
 
 export type Message =
   | GroupMessage
-  /** The sender has no leader. */
-  | { readonly type: 'seek'; readonly incarnation: number; readonly hasDocument: boolean }
+  /** The sender has no leader. `position` is that of its document. Release 0.12.0 sends none. */
+  | {
+      readonly type: 'seek';
+      readonly incarnation: number;
+      readonly hasDocument: boolean;
+      readonly position?: Position;
+    }
   /** The sender has stopped for good. */
   | { readonly type: 'bye' }
   /** An operator declares that no process runs under these ids or addresses. */

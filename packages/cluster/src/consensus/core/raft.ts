@@ -1,6 +1,6 @@
 import { type Configuration, isQuorum, type Member, STAGES, type Stage } from './configuration.ts';
 import { type Context, TICK_MS } from './context.ts';
-import { type Application, compare, type Document, snapshotOf } from './document.ts';
+import { type Application, compare, type Document, moveTo, snapshotOf } from './document.ts';
 import { Leader } from './leader.ts';
 import type { GroupBody, GroupMessage, MessageOf } from './messages.ts';
 import type { PeerTable } from './peer-table.ts';
@@ -218,6 +218,8 @@ export class Raft {
   advance(): void {
     if (this.#context.time.now >= this.#campaignAt) this.#startElection(true);
     this.#leader?.advance();
+    const own = this.#own;
+    if (own?.replaced && this.commitIndex >= own.replaced.index) own.replaced = undefined;
     if (this.commitIndex >= this.#configuredAt && this.member !== undefined)
       this.#isAdmitted = true;
   }
@@ -316,8 +318,7 @@ export class Raft {
     }
     if (entry !== undefined) {
       if (entry.configuration !== undefined) this.#configuredAt = index;
-      document.configuration = entry.configuration ?? document.configuration;
-      document.position = { term: this.#term, index };
+      moveTo(document, { term: this.#term, index }, entry);
       this.#application.apply(entry.payload);
     }
     // If the message has an entry, its commit index may rely on this process's copy. That copy counts in no majority if

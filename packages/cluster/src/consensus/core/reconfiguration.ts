@@ -2,6 +2,8 @@ import {
   CLOCK_SKEW_MS,
   type Configuration,
   DEFAULT_VOTERS,
+  MAX_VOTERS,
+  type Member,
   majority,
   minimumOf,
   type Outsider,
@@ -46,6 +48,28 @@ export function outnumber(
   const addresses = new Set(unknown.map(({ address }) => address));
   // On a tie, both halves of a partition would go on. Below the minimum, the group could commit nothing.
   return count > addresses.size && count >= minimumOf(options);
+}
+
+/**
+ * Whether a voter that may only be cut off can be removed. Going from an even number of voters to an odd one lowers the
+ * quorum. If further processes may be alive, the others could then outnumber a quorum, and found a second group.
+ */
+export function mayRemoveUnreachable(
+  peers: PeerTable,
+  members: readonly Member[],
+  member: Member,
+): boolean {
+  const voters = members.filter(({ voter }) => voter).length;
+  if (voters % 2 === 1 || voters > MAX_VOTERS) return true;
+  const kept = members.filter((each) => each !== member);
+  // An earlier crash counts only while its address is listed. Otherwise it would count for good.
+  const lost = peers.former.filter(({ id }) => !peers.isProbablyDead(id));
+  const known = [...lost, member].map(({ id, address }) => {
+    return { id, address, incarnation: 0, listed: false, wasOutnumbered: false };
+  });
+  const others = peers.unknownAmong(peers.outsiders(known, kept));
+  // Count addresses, because at most one process is alive at each.
+  return new Set([...kept, ...others].map(({ address }) => address)).size <= voters;
 }
 
 /** The configuration of the leader's next entry. At most one voter changes, so any two consecutive majorities overlap. */

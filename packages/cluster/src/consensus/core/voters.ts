@@ -9,6 +9,8 @@ export interface VoterFacts {
   readonly isInSync: (member: Member) => boolean;
   /** It is leaving, probably dead, long silent, or has asked to join as a new incarnation. */
   readonly isUnwanted: (member: Member) => boolean;
+  /** Whether an unwanted voter can go now. */
+  readonly mayRemove: (voter: Member) => boolean;
   /** Members in one zone fail together. */
   readonly zoneOf: (member: Member) => string;
 }
@@ -21,11 +23,14 @@ export function withOneVoterChanged(
   members: readonly Member[],
   facts: VoterFacts,
 ): readonly Member[] {
-  const { isResponsive, isInSync, isUnwanted } = facts;
+  const { isResponsive, isInSync, isUnwanted, mayRemove } = facts;
   const withVote = (member: Member, voter: boolean): readonly Member[] =>
     members.map((each) => (each === member ? { ...each, voter } : each));
   const voters = members.filter(({ voter }) => voter);
-  const removals = voters.filter(isUnwanted).map((gone) => members.filter((each) => each !== gone));
+  const removals = voters
+    .filter(isUnwanted)
+    .filter(mayRemove)
+    .map((gone) => members.filter((each) => each !== gone));
   const wanted = wantedVoters(members, facts);
   const learners = wanted.filter(({ voter }) => !voter);
   // A learner that lags or is silent would raise the quorum without helping to reach it.

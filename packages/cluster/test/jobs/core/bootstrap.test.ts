@@ -90,6 +90,48 @@ describe('after a lost majority', () => {
     expect(a.has('founded')).toBe(true);
   });
 
+  test.each([
+    [{ term: 1, index: 4 }, true],
+    [{ term: 1, index: 5 }, true],
+    [{ term: 1, index: 6 }, false],
+    [{ term: 2, index: 1 }, false],
+  ])('only the most up-to-date process founds a group: beside %j, %s', (position, founds) => {
+    const a = survivor('abc');
+    a.see('b');
+    a.seekers = 'b';
+    a.seekersPosition = position;
+    a.wait(60_000);
+    expect(a.has('founded')).toBe(founds);
+  });
+
+  test('a process tells its position, unless it may decline to found a group', () => {
+    const positions = [false, true].map((needsProof) => {
+      const a = survivor('abc', { needsProof });
+      a.see('b');
+      a.wait(3000);
+      return a.sent('seek').at(-1).position;
+    });
+    expect(positions).toEqual([{ term: 1, index: 5 }, undefined]);
+  });
+
+  test.each([
+    ['', false],
+    ['b', true],
+  ])('a removed voter counts until its removal is committed, by %j', (followers, founds) => {
+    const a = Script.leading(snapshot('abc'), 'bc');
+    a.wait(300);
+    a.followers = followers;
+    a.step({ type: 'gone', id: 'c', how: 'refused' });
+    a.wait(300);
+    expect(a.core.consensus.configuration.members).toHaveLength(2);
+    a.followers = '';
+    a.see('de');
+    a.discover('abcde');
+    a.seekers = 'de';
+    a.wait(60_000);
+    expect(a.has('founded')).toBe(founds);
+  });
+
   test('a new group starts nothing until its members outnumber the outsiders', () => {
     const a = survivor('abc');
     a.see('b');
@@ -213,6 +255,39 @@ describe('after a lost majority', () => {
     a.group = '0';
     a.hear('x', { type: 'beacon', stage: 'running', parent: '' });
     expect(a.sent('join')).toEqual([]);
+  });
+});
+
+describe('the leader of two voters, whose follower refuses connections,', () => {
+  function goesOn(prepare: (a: Script) => void): boolean {
+    const a = Script.leading(snapshot('ab'), 'b');
+    a.wait(300);
+    prepare(a);
+    a.followers = '';
+    a.see('');
+    a.step({ type: 'gone', id: 'b', how: 'refused' });
+    a.call();
+    return a.granted.length === 1;
+  }
+  const lose = (how) => (a: Script) => {
+    a.see('bc');
+    a.see('b');
+    a.step({ type: 'gone', id: 'c', how });
+  };
+
+  test.each([
+    ['no other process is known', () => {}],
+    ['a third process has left', lose('left')],
+    ['a third process that is not listed has crashed', lose('refused')],
+  ])('goes on alone if %s', (_, prepare) => {
+    expect(goesOn(prepare)).toBe(true);
+  });
+
+  test.each([
+    ['a third address is listed', (a) => a.discover('abc')],
+    ['a third process has gone silent', lose('silent')],
+  ])('stops if %s', (_, prepare) => {
+    expect(goesOn(prepare)).toBe(false);
   });
 });
 

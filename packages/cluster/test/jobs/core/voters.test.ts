@@ -6,6 +6,7 @@ const FACTS = {
   isResponsive: () => true,
   isInSync: () => true,
   isUnwanted: () => false,
+  mayRemove: () => true,
   zoneOf: ({ address }) => address,
 };
 
@@ -45,4 +46,14 @@ test.each([
 
 test('no voter is demoted while another does not answer', () => {
   expect(steps('AAAABC', { isResponsive: ({ id }) => id !== '5' })).toEqual(['AAAABC']);
+});
+
+test('a voter that cannot be removed yet does not keep a learner from voting', () => {
+  const isLost = ({ address }) => address === 'B';
+  const facts = {
+    isUnwanted: isLost,
+    isResponsive: (each) => !isLost(each),
+    mayRemove: () => false,
+  };
+  expect(steps('AABCa', facts).at(-1)).toBe('AABCA');
 });
