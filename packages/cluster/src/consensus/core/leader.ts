@@ -291,7 +291,7 @@ export class Leader {
         this.#leavers.has(voter.id) ||
         this.#joiners.has(voter.id) ||
         this.#peers.isDead(voter.id) ||
-        mayRemoveUnreachable(this.#peers, current.members, voter),
+        mayRemoveUnreachable(this.#peers, current, voter),
       isGathering: time.now - this.#since < GATHER_MS,
       hasOutlivedOldRequests: time.now - this.#provenAt > OLD_REQUEST_LIFE_MS,
     });

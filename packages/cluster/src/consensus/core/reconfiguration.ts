@@ -56,18 +56,21 @@ export function outnumber(
  */
 export function mayRemoveUnreachable(
   peers: PeerTable,
-  members: readonly Member[],
-  member: Member,
+  { members, outsiders }: Configuration,
+  voter: Member,
 ): boolean {
-  const voters = members.filter(({ voter }) => voter).length;
+  const voters = members.filter((each) => each.voter).length;
+  // Beyond `MAX_VOTERS` no learner is promoted, so the voter would stay for good.
   if (voters % 2 === 1 || voters > MAX_VOTERS) return true;
-  const kept = members.filter((each) => each !== member);
-  // An earlier crash counts only while its address is listed. Otherwise it would count for good.
-  const lost = peers.former.filter(({ id }) => !peers.isProbablyDead(id));
-  const known = [...lost, member].map(({ id, address }) => {
+  const kept = members.filter((each) => each !== voter);
+  // A process that refuses connections has probably crashed, so it counts only while its address is listed.
+  const lost = peers.former.filter(
+    ({ id, address }) => !peers.isProbablyDead(id) || peers.listed.includes(address),
+  );
+  const met = [...peers.peers, ...lost, voter].map(({ id, address }) => {
     return { id, address, incarnation: 0, listed: false, wasOutnumbered: false };
   });
-  const others = peers.unknownAmong(peers.outsiders(known, kept));
+  const others = peers.unknownAmong(peers.outsidersAmong([...met, ...outsiders], kept));
   // Count addresses, because at most one process is alive at each.
   return new Set([...kept, ...others].map(({ address }) => address)).size <= voters;
 }
@@ -117,6 +120,9 @@ export function reconfigure(
     [current, ...pasts].some((each) => each.established) ||
     members.length >= majority(context.options.voters ?? DEFAULT_VOTERS);
   const next = { ...current, members, outsiders, established };
+  // A member without this group's document does not know its voters, and could help to found another group.
+  const isShared = admitted.length === 0 && kept.every(health.isInSync);
+  if (current.stage === 'forming' && !isShared) return next;
   const all = peers.outsiders(outsiders, members);
   // All members must answer, because a silent one may have joined another group. Such a group may also have granted the
   // runs that were due before now.

@@ -145,6 +145,17 @@ describe('after a lost majority', () => {
     expect(a.granted).toHaveLength(1);
   });
 
+  test('a new group starts nothing while a member lacks its document', () => {
+    const a = survivor('abc');
+    a.see('b');
+    a.seekers = 'b';
+    a.call();
+    a.wait(40_000);
+    a.hear('b', join('b'));
+    a.wait(3000);
+    expect([a.has('founded'), a.has('granted')]).toEqual([true, false]);
+  });
+
   test('a run that a joining survivor knows of does not start again', () => {
     const a = survivor('ab');
     a.see('b');
@@ -259,8 +270,8 @@ describe('after a lost majority', () => {
 });
 
 describe('the leader of two voters, whose follower refuses connections,', () => {
-  function goesOn(prepare: (a: Script) => void): boolean {
-    const a = Script.leading(snapshot('ab'), 'b');
+  function goesOn(prepare: (a: Script) => void, configuration = {}): boolean {
+    const a = Script.leading(snapshot('ab', configuration), 'b');
     a.wait(300);
     prepare(a);
     a.followers = '';
@@ -269,25 +280,35 @@ describe('the leader of two voters, whose follower refuses connections,', () => 
     a.call();
     return a.granted.length === 1;
   }
-  const lose = (how) => (a: Script) => {
-    a.see('bc');
-    a.see('b');
-    a.step({ type: 'gone', id: 'c', how });
-  };
+  const lose =
+    (how, listed = 'ab') =>
+    (a: Script) => {
+      a.discover(listed);
+      a.see('bc');
+      a.see('b');
+      a.step({ type: 'gone', id: 'c', how });
+    };
 
   test.each([
     ['no other process is known', () => {}],
-    ['a third process has left', lose('left')],
+    ['a virtual IP is listed', (a) => a.discover('v')],
+    ['a third process has left', lose('left', 'abc')],
     ['a third process that is not listed has crashed', lose('refused')],
   ])('goes on alone if %s', (_, prepare) => {
     expect(goesOn(prepare)).toBe(true);
   });
 
   test.each([
-    ['a third address is listed', (a) => a.discover('abc')],
+    ['a listed third process refuses connections too', lose('refused', 'abc')],
     ['a third process has gone silent', lose('silent')],
   ])('stops if %s', (_, prepare) => {
     expect(goesOn(prepare)).toBe(false);
+  });
+
+  test('stops if the group has started without a listed address', () => {
+    const silent = { id: '', address: addressOf('c'), incarnation: 0, listed: true };
+    const outsiders = [{ ...silent, wasOutnumbered: true }];
+    expect(goesOn((a) => a.discover('abc'), { stage: 'running', outsiders })).toBe(false);
   });
 });
 
