@@ -63,11 +63,7 @@ export function mayRemoveUnreachable(
   // Beyond `MAX_VOTERS` no learner is promoted, so the voter would stay for good.
   if (voters % 2 === 1 || voters > MAX_VOTERS) return true;
   const kept = members.filter((each) => each !== voter);
-  // A process that refuses connections has probably crashed, so it counts only while its address is listed.
-  const lost = peers.former.filter(
-    ({ id, address }) => !peers.isProbablyDead(id) || peers.listed.includes(address),
-  );
-  const met = [...peers.peers, ...lost, voter].map(({ id, address }) => {
+  const met = [...peers.peers, ...peers.former, voter].map(({ id, address }) => {
     return { id, address, incarnation: 0, listed: false, wasOutnumbered: false };
   });
   const others = peers.unknownAmong(peers.outsidersAmong([...met, ...outsiders], kept));

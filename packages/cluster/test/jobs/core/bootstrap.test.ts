@@ -293,13 +293,19 @@ describe('the leader of two voters, whose follower refuses connections,', () => 
     ['no other process is known', () => {}],
     ['a virtual IP is listed', (a) => a.discover('v')],
     ['a third process has left', lose('left', 'abc')],
-    ['a third process that is not listed has crashed', lose('refused')],
+    [
+      'DNS has dropped a third process',
+      (a) => {
+        lose('silent', 'abc')(a);
+        a.discover('ab');
+      },
+    ],
   ])('goes on alone if %s', (_, prepare) => {
     expect(goesOn(prepare)).toBe(true);
   });
 
   test.each([
-    ['a listed third process refuses connections too', lose('refused', 'abc')],
+    ['a third process refuses connections too', lose('refused')],
     ['a third process has gone silent', lose('silent')],
   ])('stops if %s', (_, prepare) => {
     expect(goesOn(prepare)).toBe(false);
