@@ -38,7 +38,7 @@ export function configurationsOf(document: Document | undefined): Configuration[
   return [document?.replaced, document].flatMap((each) => each?.configuration ?? []);
 }
 
-/** Moves a document on to an entry. The entry's configuration takes effect at once, before it is committed. */
+/** Records a new log entry's position and configuration. As in Raft, a configuration applies before it is committed. */
 export function moveTo(document: Document, position: Position, { configuration }: Entry): void {
   document.position = position;
   if (configuration === undefined) return;

@@ -12,7 +12,7 @@ import {
 } from './configuration.ts';
 import type { Context } from './context.ts';
 import type { Snapshot } from './document.ts';
-import type { PeerTable } from './peer-table.ts';
+import { asOutsider, type PeerTable } from './peer-table.ts';
 import { type VoterFacts, withOneVoterChanged } from './voters.ts';
 
 /** A process that asks to become a member, with the document of the group that it has given up. */
@@ -51,8 +51,9 @@ export function outnumber(
 }
 
 /**
- * Whether a voter that may only be cut off can be removed. Going from an even number of voters to an odd one lowers the
- * quorum. If further processes may be alive, the others could then outnumber a quorum, and found a second group.
+ * Whether the leader may remove an unreachable voter, which may still be running behind a partition. Going from an even
+ * number of voters to an odd one lowers the quorum to half of the old number. That is safe only if the old voters are
+ * all the processes there are. Otherwise the processes outside a quorum could outnumber it, and start a second group.
  */
 export function mayRemoveUnreachable(
   peers: PeerTable,
@@ -63,9 +64,7 @@ export function mayRemoveUnreachable(
   // Beyond `MAX_VOTERS` no learner is promoted, so the voter would stay for good.
   if (voters % 2 === 1 || voters > MAX_VOTERS) return true;
   const kept = members.filter((each) => each !== voter);
-  const met = [...peers.peers, ...peers.former, voter].map(({ id, address }) => {
-    return { id, address, incarnation: 0, listed: false, wasOutnumbered: false };
-  });
+  const met = [...peers.peers, ...peers.former, voter].map(asOutsider);
   const others = peers.unknownAmong(peers.outsidersAmong([...met, ...outsiders], kept));
   // Count addresses, because at most one process is alive at each.
   return new Set([...kept, ...others].map(({ address }) => address)).size <= voters;
@@ -116,9 +115,10 @@ export function reconfigure(
     [current, ...pasts].some((each) => each.established) ||
     members.length >= majority(context.options.voters ?? DEFAULT_VOTERS);
   const next = { ...current, members, outsiders, established };
-  // A member without this group's document does not know its voters, and could help to found another group.
-  const isShared = admitted.length === 0 && kept.every(health.isInSync);
-  if (current.stage === 'forming' && !isShared) return next;
+  // Wait until each member has this group's snapshot. If a partition cut off a member before that, it would not know
+  // that this group can go on without it, and could help to start a second group.
+  const allHaveSnapshot = admitted.length === 0 && kept.every(health.isInSync);
+  if (current.stage === 'forming' && !allHaveSnapshot) return next;
   const all = peers.outsiders(outsiders, members);
   // All members must answer, because a silent one may have joined another group. Such a group may also have granted the
   // runs that were due before now.
