@@ -17,7 +17,7 @@ const [OLD_KEY, NEXT_KEY] = [32, 16].map((bytes) => randomBytes(bytes).toString(
 const withinMs = 100_000;
 /** All that either side may log: what a member says of a peer that is gone or cut off, or as it is shut down itself. */
 const EXPECTED_LINES =
-  /Suspect \S+ has failed|Marking \S+ as failed|Refuting a suspect|this member was declared dead|use of closed network connection|Was able to connect to .* over TCP|answers on streams but not to packets|connection refused|nobody listens there|member (is suspect|died)|no packet reaches|large UDP packets/;
+  /Suspect \S+ has failed|Marking \S+ as failed|Refuting a suspect|this member was declared dead|use of closed network connection|Was able to connect to .* over TCP|answers on streams but not to packets|connection refused|nobody listens there|member (is suspect|died)|large UDP packets/;
 
 let namespace: Namespace;
 let ours: Host;
@@ -25,6 +25,8 @@ let go: Host;
 /** The live members. */
 const live = new Map<string, { host: Host; port: number; meta: string }>();
 const stoppedPorts: number[] = [];
+/** The ports that got no UDP for a while. After about 7 s of that, a member of ours says that it is unreachable. */
+const portsWithoutUdp: number[] = [];
 const events: HostEvent[] = [];
 let serial = 0;
 
@@ -172,6 +174,7 @@ describe('a mixed cluster', { timeout: 4 * withinMs }, () => {
 
   test('keeps members that get no UDP, by the fallback ping', async () => {
     const ports = [ours, go].map((host) => live.get(namesOn(host)[5]).port);
+    portsWithoutUdp.push(...ports);
     {
       await using _fault = await dropUdp(`udp dport { ${ports.join(', ')} }`);
       await ours.process.line(/answers on streams but not to packets.*go-/, withinMs);
@@ -196,7 +199,11 @@ describe('a mixed cluster', { timeout: 4 * withinMs }, () => {
     const lines = [ours, go].flatMap((host) => host.process.lines('stderr'));
     const isToStopped = (line) =>
       stoppedPorts.includes(Number(/Failed fallback TCP ping.*->\S+:(\d+):/.exec(line)?.[1]));
-    expect(lines.filter((line) => !EXPECTED_LINES.test(line) && !isToStopped(line))).toEqual([]);
+    const isWithoutUdp = (line) =>
+      portsWithoutUdp.includes(Number(/can reach this node.*:(\d+)"/.exec(line)?.[1]));
+    const isExpected = (line) =>
+      EXPECTED_LINES.test(line) || isToStopped(line) || isWithoutUdp(line);
+    expect(lines.filter((line) => !isExpected(line))).toEqual([]);
   });
 
   test.each([
