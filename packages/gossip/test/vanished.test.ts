@@ -1,6 +1,7 @@
 import { memoryMetrics } from '@ml/metrics';
 import { expect, test } from 'vitest';
 import { BroadcastQueue } from '../src/core/broadcast-queue.ts';
+import { gossipPortOf } from '../src/internal.ts';
 import { gossipPresets } from '../src/settings/config.ts';
 import { Cluster } from './cluster.ts';
 
@@ -84,6 +85,35 @@ test.each([1, 2, 3])(
     expect(copies.length).toBeLessThanOrEqual(20);
   },
 );
+
+test.each([1, 2, 3])(
+  'nor does it get them all once the others are dead, whatever the transport knows, G-83 (seed %i)',
+  async (seed) => {
+    await using cluster = new Cluster({ seed, config: gossipPresets.dskit });
+    const counts = { receivers: 1, further: 12, transmissions: 4 };
+    const { sender, sendTen, copies } = await setUp(cluster, counts);
+    for (const node of cluster.nodes.slice(2)) {
+      cluster.crash(node);
+      gossipPortOf(sender.memberlist).declareDead(node.name);
+    }
+    expect(await sendTen({ isRelay: true })).toEqual([10]);
+    expect(copies.length).toBeLessThanOrEqual(20);
+  },
+);
+
+test('nor do retransmissions reach it in the packets of later broadcasts, G-83', async () => {
+  await using cluster = new Cluster({ config: gossipPresets.dskit });
+  const counts = { receivers: 1, further: 12, transmissions: 8, toleratesLoss: true };
+  const { sender, queue, vanish, copies } = await setUp(cluster, counts);
+  vanish();
+  for (let number = 0; number < 10; number++) {
+    queue.queue({ bytes: Uint8Array.of(number) });
+    sender.memberlist.wakeGossip({ isRelay: true });
+    await cluster.runFor(gossipPresets.dskit.gossipIntervalMs);
+  }
+  expect(new Set(copies).size).toBe(10);
+  expect(copies.length).toBeLessThan(15);
+});
 
 test.each([1, 2, 3])(
   'broadcasts are not used up on earlier processes at the own address, G-83 (seed %i)',

@@ -156,11 +156,11 @@ export class GossipTargets {
     const takesPackets: Filter = (entry) => this.#takesPackets(entry);
     const isAlive: Filter = (entry) => entry.state === 'alive' && takesPackets(entry);
     if (!config.newsAtOnce || targets.every(isAlive)) return { counted: targets };
-    const added = this.#lastReachable();
+    const added = this.#lastReachable(now);
     const [last] = added;
     if (last !== undefined) {
       if (!hasUnsent) return { counted: targets };
-      return { counted: [last, ...targets.filter((entry) => !takesPackets(entry))], added };
+      return { counted: [last, ...targets.filter((entry) => !added.includes(entry))], added };
     }
     for (const counts of [isAlive, takesPackets]) {
       const chosen = targets.filter(counts);
@@ -212,16 +212,16 @@ export class GossipTargets {
 
   /**
    * All live members that take packets, if there are at most `gossipNodes` of them, and packets fail to more members
-   * than that. Otherwise empty.
+   * than that. Otherwise empty. Dead members that still get gossip count as failing, since a member that refuses
+   * connections is soon declared dead, although it runs and sends.
    */
-  #lastReachable(): readonly MemberEntry[] {
+  #lastReachable(now: number): readonly MemberEntry[] {
     const { config, members } = this.#context;
     const reachable: MemberEntry[] = [];
     let failing = 0;
     for (const entry of members.all()) {
-      if (entry === this.#membership.ownEntry || isGone(entry.state) || !this.#allows(entry))
-        continue;
-      if (!this.#takesPackets(entry)) failing += 1;
+      if (!this.#listens(now, entry) || !this.#allows(entry)) continue;
+      if (isGone(entry.state) || !this.#takesPackets(entry)) failing += 1;
       else if (reachable.push(entry) > config.gossipNodes) return [];
     }
     return failing > config.gossipNodes ? reachable : [];

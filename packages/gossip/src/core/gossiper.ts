@@ -209,7 +209,7 @@ export class Gossiper {
     const others = atOtherAddresses(all, counted);
     const served = hasBurst
       ? this.#sendBurst(now, targets, others)
-      : this.#sendPackets(now, counted, others);
+      : this.#sendPackets(now, counted, others, reliable?.added !== undefined);
     if (hasNews && this.#hasOwnNews && served > 0) this.#resendIfLost(now, counted, all);
     this.#hasOwnNews = false;
     // Messages that are still queued after a burst may never have been sent, so they count as unsent.
@@ -244,16 +244,20 @@ export class Gossiper {
     });
   }
 
-  /** Returns how many targets got something. `others` get a copy of the first packet. */
+  /**
+   * Returns how many targets got something. `others` get a copy of the first packet.
+   * @param isToAll whether the first packet goes to all members that packets reach
+   */
   #sendPackets(
     now: number,
     targets: readonly MemberEntry[],
-    others: readonly MemberEntry[] = [],
+    others: readonly MemberEntry[],
+    isToAll = false,
   ): number {
     let served = 0;
     for (const { identity } of targets) {
       const copyTo = served === 0 ? others.map((other) => other.identity) : [];
-      if (!this.#outbox.sendBroadcasts(now, identity, copyTo)) break;
+      if (!this.#outbox.sendBroadcasts(now, identity, copyTo, isToAll && served === 0)) break;
       served += 1;
     }
     return served;

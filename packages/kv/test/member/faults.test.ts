@@ -73,3 +73,22 @@ test('what was written a second before a crash is kept by the others, who pass i
   expect(living.map((node) => seen(node, 'k', 'a'))).toEqual([1, 1, 1, 1, 1]);
   expect((await late.client.get('k'))?.get('a')).toBe(1);
 });
+
+test('an unreachable member gossips its own writes, but not those that it pulls, G-56', async () => {
+  cluster = new TestCluster();
+  const first = await cluster.start();
+  const transport = cluster.network.transport({ host: '10.0.0.9', port: PORT });
+  const listen = transport.listen.bind(transport);
+  transport.listen = (handler) => listen({ ...handler, onPacket() {} });
+  const lost = await cluster.start({ more: { transport, join: [first.ip] } });
+  await cluster.runtime.runFor(9000);
+  expect(lost.kv.memberlist.isReachable).toBe(false);
+  const received = () => first.metrics.value('memberlist_client_received_broadcasts_total');
+  const before = received();
+  await put(cluster, first, 'k', 'a', 1);
+  await cluster.runtime.runFor(4000);
+  expect([seen(lost, 'k', 'a'), received()]).toEqual([1, before]);
+  await put(cluster, lost, 'k', 'b', 2);
+  await cluster.runtime.runFor(500);
+  expect(received()).toBeGreaterThan(before);
+});
