@@ -36,6 +36,8 @@ export class Pod implements Process {
   readonly circumstance: string | undefined;
   readonly #world: World<Pod>;
   readonly #startedAtMs: number;
+  /** What all running members knew when this one started. */
+  readonly #common: readonly Operation[];
   /** Its answers from DNS. */
   readonly #lookups: { atMs: number; ips: readonly string[] }[] = [];
   /** Set if no holder could dial it in time. It then has no more than the values files of its fellow seeds. */
@@ -75,11 +77,11 @@ export class Pod implements Process {
       ({ state, client }) => world.isDisturbed && state === 'stopping' && client !== undefined,
     );
     others.push(...stopping);
-    const common = [...(first?.knows ?? [])].filter((one) =>
+    this.#common = [...(first?.knows ?? [])].filter((one) =>
       others.every(({ knows }) => knows.has(one)),
     );
     world.listed.add(this);
-    this.#run(common).catch((error) => {
+    this.#run().catch((error) => {
       if (this.state === 'starting')
         world.report(this, { rule: RULES.error, detail: error.stack }, 'at the start');
     });
@@ -135,8 +137,7 @@ export class Pod implements Process {
     for (const pods of this.#world.tasks.values()) pods.delete(this);
   }
 
-  /** @param common what all running members knew when this one started */
-  async #run(common: readonly Operation[]): Promise<void> {
+  async #run(): Promise<void> {
     const world = this.#world;
     const { setup, network } = world;
     const lookupAddresses = async (service: string) => {
@@ -170,7 +171,7 @@ export class Pod implements Process {
     const client = new Client(world, this, kv);
     // A program that reads at once, and tries again after an error.
     while (!(await client.isAnswering())) await this.#sleep(1000);
-    this.#inherit(common);
+    this.#inherit();
     await client.readAll();
     this.client = client;
     await (ring ?? kv).ready({ timeoutMs: 0 });
@@ -204,26 +205,36 @@ export class Pod implements Process {
     return false;
   }
 
-  /** A newcomer must know what all members knew before it started, as far as one of them is still there. */
-  #inherit(common: readonly Operation[]): void {
-    if (this.#isOutnumbering()) return;
+  /** Whether the manual's exception for restarted seeds that no holder can dial applies to this pod. If so, it is reported. */
+  #isUndialled(): boolean {
     const world = this.#world;
     const { policy, running, setup } = world;
-    const old = running.filter(({ client }) => client !== undefined);
-    if (setup.seedCount > 0 && world.now - this.#firstStartMs() >= FIRST_WAIT_MS) {
-      const holders = old.filter(
-        (pod) => !pod.#wasUndialled && common.some((one) => pod.knows.has(one)),
-      );
-      const isOutOfReach = (holder: Pod) => !this.#lists(holder) && !holder.#couldDialSeeds();
-      if (holders.length > 0 && holders.every(isOutOfReach)) {
-        this.#wasUndialled = true;
-        world.report(this, { rule: UNDECIDABLE.undialled, detail: holders[0].name });
-        // The two clusters are as the sides of a partition.
-        world.fault(Math.max(setup.dnsCacheMs, DIAL_MS, (policy?.untilMs ?? 0) - world.now));
-        return;
-      }
-    }
-    for (const operation of common) {
+    if (setup.seedCount === 0 || world.now - this.#firstStartMs() < FIRST_WAIT_MS) return false;
+    const holders = running.filter(
+      (pod) =>
+        pod.client !== undefined &&
+        !pod.#wasUndialled &&
+        this.#common.some((one) => pod.knows.has(one)),
+    );
+    const isOutOfReach = (holder: Pod) => !this.#lists(holder) && !holder.#couldDialSeeds();
+    if (holders.length === 0 || !holders.every(isOutOfReach)) return false;
+    this.#wasUndialled = true;
+    world.report(this, { rule: UNDECIDABLE.undialled, detail: holders[0].name });
+    // The two clusters are as the sides of a partition.
+    world.fault(Math.max(setup.dnsCacheMs, DIAL_MS, (policy?.untilMs ?? 0) - world.now));
+    return true;
+  }
+
+  #startsSecondCluster(): boolean {
+    return this.#isOutnumbering() || this.#isUndialled();
+  }
+
+  /** A newcomer must know what all members knew before it started, as far as one of them is still there. */
+  #inherit(): void {
+    if (this.#startsSecondCluster()) return;
+    const world = this.#world;
+    const { running } = world;
+    for (const operation of this.#common) {
       const holders = running.filter(({ knows }) => knows.has(operation));
       if (holders.some((holder) => !this.#cannotTellFromCrashed(holder))) this.knows.add(operation);
       else if (holders[0] !== undefined)
@@ -275,8 +286,8 @@ export class Pod implements Process {
     const world = this.#world;
     const pods = world.tasks.get(key) ?? new Set();
     const [other] = pods;
-    // A pod's first tasks can start before its first read, which is when `#inherit()` looks for that exception.
-    const isExcused = () => this.client === undefined && this.#isOutnumbering();
+    // A pod's first tasks can start before its first read, which is when `#inherit()` looks for the exceptions.
+    const isExcused = () => this.client === undefined && this.#startsSecondCluster();
     if (other !== undefined && !world.isDisturbed && !isExcused()) {
       const isChanged = other.program.calls.length !== this.program.calls.length;
       const verdict = { rule: RULES.overlap, detail: `${key} still runs on ${other.name}` };
