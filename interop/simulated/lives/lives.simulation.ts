@@ -48,6 +48,10 @@ test('the last old pod hands its writes to new pods that its fellow has found', 
   expect([...(await live(library, setupOf(1_799_556_384))).violations]).toEqual([]);
 });
 
+test('old pods hand their writes to a new sole seed that a DNS cache hides', async () => {
+  expect([...(await live(library, setupOf(1_799_558_053))).violations]).toEqual([]);
+});
+
 test('the only holder hangs behind seeds without values until it is declared dead', async () => {
   const { violations, undecidable } = await live(library, plainSetupOf(1010));
   expect([[...violations], undecidable]).toEqual([[], [UNDECIDABLE.hungHolders]]);

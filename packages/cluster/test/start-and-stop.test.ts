@@ -237,6 +237,21 @@ test('the last member waits for a replacement that DNS lists', async () => {
   expect(await runtime.settle(hits.increment('ann'))).toMatchObject({ totalHits: 2 });
 });
 
+test('the last member hands its maps to a new seed that a DNS cache has hidden', async () => {
+  const world = new World();
+  const { runtime } = world;
+  const { zone, options } = dns('10.0.0.1');
+  const [seed, last] = await world.start(['seed', 'last'], options);
+  await runtime.settle(last.cluster.ready());
+  await runtime.settle(last.cluster.map('logins').set('ann', true));
+  await runtime.settle(seed.cluster.shutdown());
+  runtime.timers.after(28_000, () => (zone.hosts = ['10.0.0.3']));
+  const { cluster } = await runtime.settle(world.startOne('new', dns('10.0.0.3').options));
+  await runtime.settle(cluster.ready());
+  await runtime.settle(last.cluster.shutdown());
+  expect(await runtime.settle(cluster.map('logins').get('ann'))).toBe(true);
+});
+
 test('the last member does not wait for one that has left, and not for ever for a replacement', async () => {
   const stopMs = async (...more: string[]) => {
     const world = new World();

@@ -57,6 +57,57 @@ test.each(situations)('so do a seed without join and a newcomer (%j)', async (gi
   expect(await read(cluster, nodes)).toEqual([500, 500]);
 });
 
+/** The sole seed has left, and `awayMs` have passed. DNS still lists it. */
+async function withLostSeed(awayMs, join = BY_DNS) {
+  const cluster = new TestCluster();
+  cluster.setSeeds(...ips(1));
+  const [old] = await startAll(cluster, ips(1), join);
+  const holders = await startAll(cluster, ips(11, 12), join);
+  await cluster.settle(holders[0].kv.values().set('rate', 500));
+  await cluster.runtime.runFor(20_000);
+  await cluster.settle(old.kv.shutdown());
+  await cluster.runtime.runFor(awayMs);
+  return { cluster, holders };
+}
+
+test('members that a deploy stops hand over to a new seed that a DNS cache hides for 30 s', async () => {
+  const { cluster, holders } = await withLostSeed(0);
+  cluster.runtime.timers.after(30_000, () => cluster.setSeeds(...ips(21)));
+  const seeds = await startAll(cluster, ips(21), { join: ips(21) });
+  await ready(cluster, seeds);
+  expect(seeds[0].kv.joinState.type).toBe('alone');
+  for (const { kv } of holders) await cluster.settle(kv.shutdown());
+  expect(await read(cluster, seeds)).toEqual([500]);
+});
+
+test.each([
+  ['has just left', 2000, BY_DNS, [0, 2000]],
+  ['has a fixed address', 20_000, { join: ips(1) }, [0, 2000]],
+  ['is not replaced', 20_000, BY_DNS, [17_000, 19_000]],
+])('the time that a shutdown takes if the sole seed %s', async (_, awayMs, join, [min, max]) => {
+  const { cluster, holders } = await withLostSeed(awayMs, join);
+  const startedAt = cluster.runtime.now;
+  await cluster.settle(holders[0].kv.shutdown());
+  expect(cluster.runtime.now - startedAt).toSatisfy((ms) => ms >= min && ms < max);
+});
+
+test('a shutdown with a short timeout ends the wait for a new seed, and still hands over', async () => {
+  const { cluster, holders } = await withLostSeed(20_000);
+  const left = holders[0].kv.leave({ strict: true });
+  await cluster.runtime.runFor(1000);
+  await cluster.settle(holders[0].kv.shutdown({ timeoutMs: 5000 }));
+  await expect(left).resolves.toBeUndefined();
+});
+
+test('no member waits for a new seed once the old one is back', async () => {
+  const { cluster, holders } = await withLostSeed(20_000);
+  await ready(cluster, await startAll(cluster, ips(1), BY_DNS));
+  await cluster.runtime.runFor(2000);
+  const startedAt = cluster.runtime.now;
+  await cluster.settle(holders.at(-1).kv.shutdown());
+  expect(cluster.runtime.now - startedAt).toBeLessThan(2000);
+});
+
 test('a cold start takes 15 s and says why, and a later join takes no time', async () => {
   const cluster = new TestCluster();
   cluster.setSeeds(...ips(1, 2, 3));
