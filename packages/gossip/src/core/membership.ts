@@ -11,7 +11,7 @@ import {
   type Suspect,
 } from '../wire/index.ts';
 import type { CoreContext } from './context.ts';
-import { identityOf, isAt, isSame, memberOf, understands } from './identity.ts';
+import { aliveOf, identityOf, isAt, isSame, memberOf, understands } from './identity.ts';
 import type { MemberEntry } from './member-table.ts';
 import type { Outbox } from './outbox.ts';
 import { isGone, judge, MAX_INCARNATION, type Verdict } from './precedence.ts';
@@ -370,9 +370,7 @@ export class Membership {
     metrics.aliveMessages.inc();
     ownEntry.incarnation = incarnation;
     if (accusation) this.#tell({ type: 'accused', member: memberOf(ownEntry), accusation });
-    const { name, ip, address, meta, versions } = ownEntry.identity;
-    const { port } = address;
-    this.#spread({ type: 'alive', node: name, addr: ip, port, meta, versions, incarnation });
+    this.#spread(aliveOf(ownEntry.identity, incarnation));
   }
 
   #isRefusedByDelegate(message: Alive): boolean {

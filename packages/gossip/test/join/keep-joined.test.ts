@@ -78,16 +78,20 @@ test.each([1, 2, 3])(
   async (seed) => {
     await using cluster = new Cluster({ seed });
     const [far] = await cluster.grow(8);
-    const [dialler, fellow] = [await cluster.add('dialler'), await cluster.add('fellow')];
-    const entry = `${far.host}:7946,${fellow.host}:7946`;
-    {
-      using _cut = cluster.network.partition([dialler.host], [far.host]);
-      const { memberlist, runtime } = dialler;
-      await cluster.settled(keepJoined(async () => memberlist, joining(runtime, entry)));
-      await cluster.runFor(30_000);
-    }
+    const fellow = await cluster.add('fellow');
+    const host = '10.7.0.1';
+    const options = joining(
+      cluster.runtime.node('dialler'),
+      `${far.host}:7946,${fellow.host}:7946`,
+    );
+    const create = async (hooks) =>
+      (await cluster.add('dialler', { host, options: hooks })).memberlist;
+    const cut = cluster.network.partition([host], [far.host]);
+    const dialler = await cluster.settled(keepJoined(create, options));
+    await cluster.runFor(30_000);
+    cut[Symbol.dispose]();
     expect(fellow.memberlist.memberCount).toBe(2);
-    await cluster.until(() => dialler.memberlist.memberCount === 10);
+    await cluster.until(() => dialler.memberCount === 10);
     await cluster.runFor(20);
     expect(fellow.memberlist.memberCount).toBe(10);
   },

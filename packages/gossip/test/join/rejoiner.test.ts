@@ -28,7 +28,7 @@ async function lookingShare(self, seeds, others) {
     isOwn: (address) => address === formatAddress(self.address),
     rejoinMissingIntervalMs: REJOIN_INTERVAL_MS,
   };
-  using rejoiner = new Rejoiner(options, { lookUp }, () => self.address);
+  using rejoiner = new Rejoiner(options, { lookUp }, () => self);
   rejoiner.startJoiningMissing();
   await time.runFor(INTERVALS * REJOIN_INTERVAL_MS);
   return lookups / INTERVALS;
