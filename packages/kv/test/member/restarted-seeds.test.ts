@@ -108,6 +108,24 @@ test('no member waits for a new seed once the old one is back', async () => {
   expect(cluster.runtime.now - startedAt).toBeLessThan(2000);
 });
 
+test('a restarted seed that hangs through its wait reads the values', async () => {
+  const setUp = { seeds: ips(1), ofSeeds: BY_DNS, ofOthers: BY_DNS };
+  const cluster = await withoutSeeds(1, setUp);
+  cluster.setSeeds(...ips(21));
+  const [seed] = await startAll(cluster, ips(21), BY_DNS);
+  const rate = seed.kv.values().get('rate');
+  await cluster.runtime.runFor(10);
+  expect(seed.kv.joinState.type).toBe('unknown');
+  {
+    using _held = cluster.network.pause(seed.ip);
+    seed.virtual.pause();
+    await cluster.runtime.runFor(35_000);
+    seed.virtual.resume();
+    await cluster.runtime.runFor(10);
+  }
+  expect(await cluster.settle(rate)).toBe(500);
+});
+
 test('a cold start takes 15 s and says why, and a later join takes no time', async () => {
   const cluster = new TestCluster();
   cluster.setSeeds(...ips(1, 2, 3));
