@@ -203,6 +203,7 @@ class Life implements Record<Step, () => unknown> {
     const cut = random.int(3) === 0 ? network.block(few, rest) : network.partition(few, rest);
     const forMs = pick(random, [5000, 40_000, 150_000]);
     world.trace(`${few} are cut off for ${forMs} ms`);
+    world.partitions.push({ few, rest, untilMs: world.now + forMs });
     world.fault(forMs, () => cut[Symbol.dispose]());
   }
 
@@ -261,6 +262,7 @@ class Life implements Record<Step, () => unknown> {
     const replicas = this.#replicas;
     const surge = world.random.int(replicas + 1);
     const unavailable = surge === 0 ? 1 : pick(world.random, [0, 0, 1]);
+    const startedAtMs = world.now;
     const old = world.running;
     const fresh: Pod[] = [];
     const freeVolumes: (Volume | undefined)[] = [];
@@ -280,7 +282,7 @@ class Life implements Record<Step, () => unknown> {
       const taken = () => world.running.length + (surge === 0 ? stopping() : 0);
       while (fresh.length < replicas && taken() < replicas + surge)
         fresh.push(this.#start(freeVolumes.shift(), fresh.length < world.setup.seedCount));
-      const waitedMs = world.now - Math.max(world.changedAtMs, world.recoveredAtMs);
+      const waitedMs = world.now - Math.max(startedAtMs, world.changedAtMs, world.recoveredAtMs);
       if (world.policy === undefined && waitedMs > STALL_MS) return await this.#calm();
     }
   }

@@ -52,6 +52,14 @@ test('old pods hand their writes to a new sole seed that a DNS cache hides', asy
   expect([...(await live(library, setupOf(1_799_558_053))).violations]).toEqual([]);
 });
 
+test.each([
+  [1_799_583_069, 'a restarted seed hangs through its wait'],
+  [1_799_583_112, 'a restarted seed is cut off from its start'],
+  [1_799_583_450, 'a rollout begins after minutes without a change'],
+])('seed %i: %s', async (seed) => {
+  expect([...(await live(library, setupOf(seed))).violations]).toEqual([]);
+});
+
 test('the only holder hangs behind seeds without values until it is declared dead', async () => {
   const { violations, undecidable } = await live(library, plainSetupOf(1010));
   expect([[...violations], undecidable]).toEqual([[], [UNDECIDABLE.hungHolders]]);

@@ -258,11 +258,16 @@ export class Pod implements Process {
     return Math.min(...seeds.map((pod) => pod.#startedAtMs));
   }
 
-  /** False if this pod hangs, if a policy has kept it from the running seeds until just now, or if its lookups have not shown one in time. */
+  /** False if this pod hangs, if a partition or a recent policy has kept it from the running seeds, or if its lookups have not shown one in time. */
   #couldDialSeeds(): boolean {
     const { running, now } = this.#world;
     const policy = this.#recentPolicy;
-    const isBlocked = ({ ip }: Pod) => policy?.ips.includes(ip) !== policy?.ips.includes(this.ip);
+    const partitions = this.#world.partitions.filter(({ untilMs }) => now < untilMs);
+    const isBlocked = ({ ip }: Pod) =>
+      policy?.ips.includes(ip) !== policy?.ips.includes(this.ip) ||
+      partitions.some(({ few, rest }) =>
+        [few, rest].every((side) => side.includes(ip) || side.includes(this.ip)),
+      );
     const seeds = running.filter((pod) => pod.isSeed && !isBlocked(pod) && !pod.runtime.paused);
     if (this.runtime.paused || seeds.length === 0) return false;
     const earlier = this.#lookups.filter(({ atMs }) => atMs < now - 1000);

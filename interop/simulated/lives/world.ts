@@ -67,6 +67,8 @@ export class World<Pod extends Process = Process> {
   policy: { readonly ips: readonly string[]; readonly untilMs: number } | undefined;
   /** The same, also after it has been lifted. */
   lastPolicy: World['policy'];
+  /** The IPs on the two sides of each partition so far. */
+  readonly partitions: { few: string[]; rest: string[]; untilMs: number }[] = [];
   /** When a pod last started or ended, or a policy was lifted. */
   changedAtMs = 0;
   /** Set while all members are read after a minute without faults and writes. What is wrong then is wrong for good. */
