@@ -212,8 +212,8 @@ export class GossipTargets {
 
   /**
    * All live members that take packets, if there are at most `gossipNodes` of them, and packets fail to more members
-   * than that. Otherwise empty. Dead members that still get gossip count as failing, since a member that refuses
-   * connections is soon declared dead, although it runs and sends.
+   * than that. Otherwise empty. Recently dead members count as failing: a member whose firewall rejects inbound
+   * connections is soon declared dead, but is still running and gossiping.
    */
   #lastReachable(now: number): readonly MemberEntry[] {
     const { config, members } = this.#context;
